@@ -103,6 +103,8 @@ bool root_survives_without(const struct node *lost)
 /* @current asks the root for this. */
 bool node_remove(struct node *n)
 {
+	if (is_drained(&stored, n->id))
+		current->drained = n;
 	if (!current->node->has_root || !n->in_pool || !root_survives_without(n))
 		return false;
 	if (current->heard >> n->nr & 1)

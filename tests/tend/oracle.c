@@ -211,7 +211,7 @@ void oracle_stored(const struct process *p, const struct record *old, const stru
 	if (new->kind == RECORD_VOLUME)
 		check_volume(p, &new->volume);
 	if (new->kind == RECORD_MACHINE)
-		current->drained = new->machine.drained;
+		current->drained = new->machine.drained ? node_of(new->machine.id) : NULL;
 	oracle_snapshots_stored(p, old, new);
 }
 
@@ -273,8 +273,9 @@ void oracle_exit(const struct process *p, int code)
 		wrong("the tend of n%u ends", p->node->id);
 	if (code == EXIT_USAGE)
 		wrong("'%s' is no command", p->line);
-	if (code && strstr(p->line, "member remove") && p->drained && !p->named_undrain)
-		wrong("'%s' fails, and does not say that it has drained the machine", p->line);
+	if (code && strstr(p->line, "member remove") && or_zero(p->drained, in_pool) &&
+	    !p->named_undrain)
+		wrong("'%s' fails, and does not say that the machine stays drained", p->line);
 	count.name_taken += code && kind == CREATE && fail_cause(code) == RAFTBLK_REFUSAL_EXISTS;
 	count.rollbacks_stale += code && kind == ROLL_BACK && strstr(fail_last, "just now");
 	if (code)

@@ -216,7 +216,7 @@ struct intent {
  * @unsure: its last write to the catalog has failed, but was stored
  * @ended: a bit for each minor number that it has taken down since it listed them
  * @taken, @gave_up: the last snapshot that it has asked for; it has deleted that again
- * @drained, @named_undrain: its last write drained a machine; it has printed how to undo that
+ * @drained, @named_undrain: the machine that it has left drained; it has printed how to undo that
  * @sight, @catalog: those of a tend, for the oracle
  */
 struct process {
@@ -234,7 +234,7 @@ struct process {
 	u64 ended;
 	struct snapshot *taken;
 	bool gave_up;
-	bool drained;
+	struct node *drained;
 	bool named_undrain;
 	const struct sight *sight;
 	const struct catalog *catalog;

@@ -153,13 +153,10 @@ static void show_removed(const struct request *q, struct nl_volume *vol)
 static int remove_from_root(const struct target *t, const struct request *q)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = q->node };
-	int ret = target_change(t, &c);
+	int ret = t->kind == TARGET_POOL ? pool_ask_removal(t, &c) : target_change(t, &c);
 
 	if (!ret)
 		show_removed(q, t->vol);
-	/* The removal may still take effect, so the machine must get no copy. */
-	else if (t->kind == TARGET_POOL && catalog_is_drained(t->pool->catalog, q->node))
-		pool_tell_drained(t->pool, q->node, true);
 	return ret;
 }
 

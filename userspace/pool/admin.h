@@ -7,6 +7,7 @@
 #ifndef RAFTBLK_TOOL_POOL_ADMIN_H
 #define RAFTBLK_TOOL_POOL_ADMIN_H
 
+#include "../cluster/ask.h"
 #include "../cluster/verify.h"
 #include "../disk/layout.h"
 #include "../shard/down.h"
@@ -92,8 +93,8 @@ int pool_set_drained(struct pool *p, u32 machine, bool drained);
 int pool_await_drain(struct pool *p, u32 machine);
 /* Refuse if the machine @id has copies.  Fence it, or the client @id, in what it has attached. */
 int pool_prepare_removal(struct pool *p, u32 id);
-/* After a removal has failed.  @certain: the catalog is known to have the drain */
-void pool_tell_drained(const struct pool *p, u32 machine, bool certain);
+/* After that, for a machine: check again, and send the @request that removes it. */
+int pool_ask_removal(const struct target *root, struct raftblk_change *request);
 int pool_set_replace_after(struct pool *p, u64 ms);
 
 /* updown.c.  The root of the pool @name is up. */

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "../cluster/ask.h"
 #include "../lib/address.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
@@ -140,14 +141,8 @@ static int refuse_last_snapshot(struct pool *p, u32 machine)
 		    p->name, snap->volume, snap->name, p->name, snap->volume, snap->name);
 }
 
-/*
- * It is drained in the same change, so that it gets no copy before it has left.  @d->drained is set
- * if this command may have drained it.
- */
-static int enter_removal(struct pool *p, void *arg)
+static int check_removal(struct pool *p, u32 machine)
 {
-	struct drain *d = arg;
-	u32 machine = d->machine;
 	u32 nr = catalog_copies(p->catalog, machine);
 	const char *host = pool_host(p, machine);
 
@@ -159,10 +154,20 @@ static int enter_removal(struct pool *p, void *arg)
 	if (volume_that_needs(p->catalog, p->sight, machine))
 		return fail(REFUSED(IN_PROGRESS), "%s has not freed all its old copies yet; try again in a moment. If "
 			    "its tend or its LVM does not work, first switch that machine off", host);
-	if (refuse_if_attached(p, machine) || refuse_last_snapshot(p, machine))
-		return EXIT_ERROR;
-	d->drained |= !catalog_is_drained(p->catalog, machine);
-	return enter_drain(p, &(struct drain){ machine, true });
+	return refuse_if_attached(p, machine) ?: refuse_last_snapshot(p, machine);
+}
+
+/*
+ * It is drained in the same change, so that it gets no copy before it has left.  @d->drained is set
+ * if this command may have drained it.
+ */
+static int enter_removal(struct pool *p, void *arg)
+{
+	struct drain *d = arg;
+	int ret = check_removal(p, d->machine);
+
+	d->drained |= !ret && !catalog_is_drained(p->catalog, d->machine);
+	return ret ?: enter_drain(p, &(struct drain){ d->machine, true });
 }
 
 /*
@@ -196,7 +201,7 @@ static int shut_out_of_all(struct pool *p, u32 user)
 	return ret;
 }
 
-void pool_tell_drained(const struct pool *p, u32 machine, bool certain)
+static void tell_drained(const struct pool *p, u32 machine, bool certain)
 {
 	const char *host = pool_host(p, machine);
 
@@ -211,7 +216,7 @@ static int prepare_machine(struct pool *p, u32 id)
 	int ret = store_change(p, enter_removal, &d) ?: shut_out_of_all(p, id);
 
 	if (ret && d.drained && pool_set_drained(p, id, false))
-		pool_tell_drained(p, id, false);
+		tell_drained(p, id, false);
 	return ret;
 }
 
@@ -219,6 +224,51 @@ int pool_prepare_removal(struct pool *p, u32 id)
 {
 	return pool_check_member(p) ?: store_read(p) ?:
 	       sight_machine(p->sight, id) ? prepare_machine(p, id) : shut_out_of_all(p, id);
+}
+
+struct removal {
+	const struct target *root;
+	struct raftblk_change *request;
+	bool done;
+};
+
+/* Somebody may have ended the drain.  Nobody can while this command holds the catalog. */
+static int remove_if_drained(struct pool *p, void *arg)
+{
+	struct removal *r = arg;
+	u32 machine = r->request->to;
+	int ret;
+
+	if (r->done)
+		return EXIT_OK;
+	if (!catalog_is_drained(p->catalog, machine))
+		return fail(REFUSED(IN_PROGRESS), "another command has just undrained or removed %s; see "
+			    "'raftblk status %s'", pool_host(p, machine), p->name);
+	ret = check_removal(p, machine);
+	if (ret || machine == p->self)
+		return ret;
+	ret = target_change(r->root, r->request);
+	r->done = !ret;
+	return ret;
+}
+
+int pool_ask_removal(const struct target *root, struct raftblk_change *request)
+{
+	struct removal r = { root, request, false };
+	struct pool *p = root->pool;
+	int ret;
+
+	if (!sight_machine(p->sight, request->to))
+		return target_change(root, request);
+	ret = store_change(p, remove_if_drained, &r);
+	if (r.done)
+		return EXIT_OK;
+	/* The leader removes no writer, so this machine has to close the root before it leaves. */
+	ret = ret ?: target_change(root, request);
+	/* The removal may still take effect, so the drain is not undone. */
+	if (ret)
+		tell_drained(p, request->to, catalog_is_drained(p->catalog, request->to));
+	return ret;
 }
 
 /* ---- replace-after ---- */

@@ -21,7 +21,7 @@ int store_read_or_ask(struct pool *p);
 /* The same for a command: wait for them too.  Return an exit code, after a message. */
 int store_read(struct pool *p);
 
-/* Change @p->catalog, or refuse with an exit code.  This must not wait, because all others do. */
+/* Change @p->catalog, or refuse with an exit code.  Be brief, because all other writers wait. */
 typedef int catalog_edit(struct pool *p, void *arg);
 
 /*
