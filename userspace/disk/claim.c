@@ -4,7 +4,6 @@
 #include <linux/kcmp.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -130,19 +129,11 @@ static u32 find_users(struct claim *c, char who[WHO_TEXT])
 	return c->locked || use > USE_READS ? WRITER_MS : use ? READER_MS : 0;
 }
 
-/* A file, as in tests, has no device number.  There only locks count. */
-static dev_t number_of(const struct device *dev)
-{
-	struct stat st;
-
-	return !fstat(dev->fd, &st) && S_ISBLK(st.st_mode) ? st.st_rdev : 0;
-}
-
-/* Return true, and name them, if users stay. */
+/* Return true, and name them, if users stay.  On a file, only locks count. */
 static bool users_stay(const struct device *dev, bool mounts, char who[WHO_TEXT])
 {
 	struct claim c = {
-		{ number_of(dev), mounts, counts, is_callers_lock }, dev, .began = boot_ms()
+		{ device_number(dev), mounts, counts, is_callers_lock }, dev, .began = boot_ms()
 	};
 	u32 wait;
 
@@ -166,7 +157,7 @@ int claim_refuse_users(const struct device *dev)
 
 void claim_tell_users(const struct device *dev)
 {
-	dev_t rdev = number_of(dev);
+	dev_t rdev = device_number(dev);
 	char who[WHO_TEXT] = "";
 
 	if (rdev)

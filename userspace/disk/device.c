@@ -145,6 +145,13 @@ void device_close(struct device *dev)
 	dev->fd = -1;
 }
 
+dev_t device_number(const struct device *dev)
+{
+	struct stat st;
+
+	return !fstat(dev->fd, &st) && S_ISBLK(st.st_mode) ? st.st_rdev : 0;
+}
+
 int device_read(const struct device *dev, u64 offset, void *buf, size_t len)
 {
 	while (len) {

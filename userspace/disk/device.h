@@ -66,6 +66,9 @@ int device_open_shared(struct device *dev, const char *path);
 void device_close(struct device *dev);
 #define __device_close	__attribute__((cleanup(device_close)))
 
+/* A file, as in tests, has the number 0. */
+dev_t device_number(const struct device *dev);
+
 /* If what only this disk had is lost */
 #define REPLACE_ADVICE	"If the volume has other members, run 'raftblk member replace' on one of them " \
 			"(with shards, follow \"Failures\" in shards.md instead)"

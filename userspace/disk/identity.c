@@ -54,9 +54,7 @@ static u64 device_identity(dev_t rdev)
 
 void home_here(const char *path, struct raftblk_home *home)
 {
-	struct stat st;
-
 	home->system = system_identity();
 	home->board = hash_line("/sys/class/dmi/id/product_uuid", HASH_START);
-	home->device = !stat(path, &st) && S_ISBLK(st.st_mode) ? device_identity(st.st_rdev) : 0;
+	home->device = device_identity(block_number(path));
 }

@@ -47,7 +47,6 @@ int home_find_log(const char *path, bool tell, char *log, size_t size)
 	struct home_disk d, named;
 	const struct raftblk_super *s = &d.super;
 	const char *name;
-	struct stat st;
 	int nr, best;
 
 	log[0] = 0;
@@ -66,7 +65,7 @@ int home_find_log(const char *path, bool tell, char *log, size_t size)
 		return EXIT_ERROR;
 	/* Of two names for the same device, keep the one that the user knows. */
 	name = found[best].path;
-	if (!stat(name, &st) && same_device(s->other_path, st.st_rdev))
+	if (same_device(s->other_path, block_number(name)))
 		name = s->other_path;
 	snprintf(log, size, "%s", name);
 	return EXIT_OK;

@@ -102,15 +102,13 @@ bool name_loop(dev_t rdev, bool ask, char *who, size_t size)
 {
 	struct survey survey = { .look = is_loop_on, .data = &rdev, .result_size = LOOP_NAME };
 	char file[PATH_MAX], loop[LOOP_NAME] = "";
-	struct stat st;
 	glob_t all;
 
 	if (glob("/sys/block/loop*/loop/backing_file", 0, NULL, &all))
 		return false;
 	for (size_t i = 0; i < all.gl_pathc; i++)
 		if (read_first_line(all.gl_pathv[i], file, sizeof(file)) &&
-		    !strncmp(file, "/dev/", 5) && !stat(file, &st) && S_ISBLK(st.st_mode) &&
-		    devices_overlap(st.st_rdev, rdev))
+		    !strncmp(file, "/dev/", 5) && devices_overlap(block_number(file), rdev))
 			sscanf(all.gl_pathv[i], "/sys/block/%31[^/]", loop);
 	globfree(&all);
 	if (!loop[0] && ask)
@@ -122,14 +120,12 @@ bool name_loop(dev_t rdev, bool ask, char *who, size_t size)
 
 void device_openers(const char *path, char *who, size_t size)
 {
-	struct opener_search search = { .mounts = true };
-	struct stat st;
+	struct opener_search search = { .rdev = block_number(path), .mounts = true };
 
 	who[0] = 0;
-	if (stat(path, &st) || !S_ISBLK(st.st_mode))
+	if (!search.rdev)
 		return;
-	search.rdev = st.st_rdev;
-	device_user(st.st_rdev, who, size);
-	if (!who[0] && !name_loop(st.st_rdev, false, who, size))
+	device_user(search.rdev, who, size);
+	if (!who[0] && !name_loop(search.rdev, false, who, size))
 		name_processes(&search, who, size);
 }

@@ -2,7 +2,6 @@
 #include <blkid/blkid.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
 
 #include "../lib/error.h"
 #include "partitions.h"
@@ -41,10 +40,9 @@ int list_signatures(const struct device *dev, char *list, size_t size)
 int list_data(const struct device *dev, char *list, size_t size)
 {
 	int found = list_signatures(dev, list, size);
-	struct stat st;
 
-	if (found > 0 && !fstat(dev->fd, &st))
-		device_add_partitions(st.st_rdev, list, size);
+	if (found > 0)
+		device_add_partitions(device_number(dev), list, size);
 	return found;
 }
 

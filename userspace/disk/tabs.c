@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "../lib/error.h"
 #include "../lib/file.h"
@@ -42,10 +41,10 @@ static int tab_refuse(const char *tab, int column, const char *path, dev_t rdev)
 
 int tabs_refuse(const struct device *dev)
 {
-	struct stat st;
+	dev_t rdev = device_number(dev);
 
-	if (fstat(dev->fd, &st) || !S_ISBLK(st.st_mode))
+	if (!rdev)
 		return EXIT_OK;
-	return tab_refuse("/etc/fstab", 0, dev->path, st.st_rdev) ?:
-	       tab_refuse("/etc/crypttab", 1, dev->path, st.st_rdev);
+	return tab_refuse("/etc/fstab", 0, dev->path, rdev) ?:
+	       tab_refuse("/etc/crypttab", 1, dev->path, rdev);
 }

@@ -5,10 +5,10 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "../lib/file.h"
 #include "../lib/terminal.h"
 #include "device.h"
 
@@ -69,14 +69,13 @@ static bool thin_find(const char *path, struct thin *t)
 {
 	unsigned int major, minor;
 	struct dm_answer a;
-	struct stat st;
+	dev_t rdev = block_number(path);
 	char more = 0;
 
-	if (stat(path, &st) || !S_ISBLK(st.st_mode) ||
-	    !dm_is(st.st_rdev, "thin", DM_STATUS_TABLE_FLAG, &a) ||
+	if (!rdev || !dm_is(rdev, "thin", DM_STATUS_TABLE_FLAG, &a) ||
 	    sscanf(a.text, "%u:%u %*u %c", &major, &minor, &more) < 2)
 		return false;
-	*t = (struct thin){ .dev = st.st_rdev, .pool = makedev(major, minor), .origin = more };
+	*t = (struct thin){ .dev = rdev, .pool = makedev(major, minor), .origin = more };
 	if (!dm_is(t->pool, "thin-pool", DM_STATUS_TABLE_FLAG, &a))
 		return false;
 	t->zeroes = !strstr(a.text, "skip_block_zeroing");

@@ -62,11 +62,16 @@ int run_dir_open(const char *name, mode_t mode)
 	return open(FORMAT(RUN_DIR "/%s", name), O_RDWR | O_CREAT | O_CLOEXEC, mode);
 }
 
-bool same_device(const char *path, dev_t rdev)
+dev_t block_number(const char *path)
 {
 	struct stat st;
 
-	return !stat(path, &st) && S_ISBLK(st.st_mode) && st.st_rdev == rdev;
+	return !stat(path, &st) && S_ISBLK(st.st_mode) ? st.st_rdev : 0;
+}
+
+bool same_device(const char *path, dev_t rdev)
+{
+	return rdev && block_number(path) == rdev;
 }
 
 bool same_device_in_dev(const char *path, dev_t rdev)

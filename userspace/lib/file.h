@@ -30,6 +30,8 @@ bool file_has_line(const char *path, const char *text);
 /* Open a file there for reading and writing.  Make it with @mode if it is missing. */
 int run_dir_open(const char *name, mode_t mode);
 
+/* The number of the block device at @path, or 0 if it is none */
+dev_t block_number(const char *path);
 /* Does @path lead to this block device? */
 bool same_device(const char *path, dev_t rdev);
 /* The same, but only in /dev.  Any other path may be on a server that does not answer. */

@@ -51,13 +51,13 @@ static bool leads_to_lv(const char *name, const char *pattern)
  */
 static bool is_candidate(const char *name, const char *path)
 {
+	dev_t rdev = block_number(path);
 	char who[300];
-	struct stat st;
 
 	if (!strncmp(name, "raftblk", 7) || !strncmp(name, "sr", 2) || !strncmp(name, "fd", 2) ||
-	    leads_to_lv(name, ".") || stat(path, &st))
+	    leads_to_lv(name, ".") || !rdev)
 		return false;
-	device_user(st.st_rdev, who, sizeof(who));
+	device_user(rdev, who, sizeof(who));
 	return !who[0] || leads_to_lv(name, "holders/*");
 }
 
@@ -84,14 +84,14 @@ static bool lvm_copes(const struct damaged *d)
 {
 	struct lvm_listing l __listing = { 0 };
 	bool listed = false;
-	struct stat st;
+	dev_t rdev = block_number(d->path);
 
-	if (d->damage == AREA_BAD_LABEL || stat(d->path, &st))
+	if (d->damage == AREA_BAD_LABEL || !rdev)
 		return false;
 	lvm_try_search(&l);
 	/* A disk that has just joined its group has no older text. */
 	for_each_pv(pv, &l)
-		listed |= same_device(pv->name, st.st_rdev) && strstr(pv->vg.id, d->newest.id);
+		listed |= same_device(pv->name, rdev) && strstr(pv->vg.id, d->newest.id);
 	return listed;
 }
 

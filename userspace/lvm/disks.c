@@ -28,14 +28,6 @@ static u32 nr_found;
 
 /* ---- sysfs, which never waits for a device.  A @folder is that of a device there ---- */
 
-/* 0: it is no block device */
-static dev_t number_of(const char *path)
-{
-	struct stat st;
-
-	return !stat(path, &st) && S_ISBLK(st.st_mode) ? st.st_rdev : 0;
-}
-
 static char *folder_of(dev_t rdev, char folder[64])
 {
 	snprintf(folder, 64, "/sys/dev/block/%u:%u", major(rdev), minor(rdev));
@@ -85,13 +77,13 @@ bool lvm_group_of(const char *device, struct vg *vg)
 {
 	char folder[64];
 
-	return group_at(folder_of(number_of(device), folder), vg);
+	return group_at(folder_of(block_number(device), folder), vg);
 }
 
 bool lv_mapping_is_stale(const struct lv *lv)
 {
 	char folder[64];
-	glob_t below = find_below(folder_of(number_of(lv->path), folder));
+	glob_t below = find_below(folder_of(block_number(lv->path), folder));
 	bool stale = !below.gl_pathc;
 
 	for (size_t i = 0; i < below.gl_pathc; i++)
@@ -212,7 +204,7 @@ static bool probe(const char *name, const char *path, const void *seconds, void 
 	int lock;
 
 	snprintf(folder, sizeof(folder), "/sys/class/block/%s", name);
-	*f = (struct found){ .rdev = number_of(path) };
+	*f = (struct found){ .rdev = block_number(path) };
 	if (!f->rdev || !strncmp(name, "sr", 2) || !strncmp(name, "fd", 2) || is_on_volume(folder))
 		return false;
 	lock = lock_device(f->rdev, *(const u32 *)seconds);
