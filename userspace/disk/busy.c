@@ -3,11 +3,11 @@
  * A device can be mounted, used for swap, part of another device, or the lower device of a
  * volume.
  */
-#include <dirent.h>
 #include <stdio.h>
-#include <sys/sysmacros.h>
+#include <string.h>
 
 #include "../lib/file.h"
+#include "../lib/text.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "busy.h"
@@ -16,19 +16,11 @@
 
 bool device_holder(dev_t rdev, char *who, size_t size)
 {
-	char path[64];
-	struct dirent *e;
-	DIR *d __closedir = NULL;
+	glob_t holders __globfree = find_paths(FORMAT("%s/holders/*", SYSFS(rdev)));
 
-	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/holders", major(rdev), minor(rdev));
-	d = opendir(path);
-	while (d && (e = readdir(d))) {
-		if (e->d_name[0] == '.')
-			continue;
-		snprintf(who, size, "%s is built on it ('lsblk' shows more)", e->d_name);
-		return true;
-	}
-	return false;
+	if (holders.gl_pathc)
+		snprintf(who, size, "%s is built on it ('lsblk' shows more)", basename(*holders.gl_pathv));
+	return holders.gl_pathc;
 }
 
 static void find_volume(dev_t rdev, char *who, size_t size)
@@ -47,15 +39,16 @@ static void find_volume(dev_t rdev, char *who, size_t size)
 
 static void find_partition_user(dev_t rdev, char *who, size_t size)
 {
-	DIR *d = open_partitions(rdev);
-	const char *name;
-	char user[200];
-	dev_t part;
+	glob_t parts __globfree = find_partitions(rdev);
+	char user[200] = "";
 
-	while ((name = next_partition(d, rdev, &part))) {
-		device_user(part, user, sizeof(user));
-		if (user[0] && !who[0])
-			snprintf(who, size, "%s: %s", name, user);
+	for (size_t i = 0; i < parts.gl_pathc && !user[0]; i++) {
+		dev_t part = sysfs_number(parts.gl_pathv[i]);
+
+		if (part)
+			device_user(part, user, sizeof(user));
+		if (user[0])
+			snprintf(who, size, "%s: %s", basename(parts.gl_pathv[i]), user);
 	}
 }
 

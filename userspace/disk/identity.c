@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
 
 #include "../lib/file.h"
+#include "../lib/text.h"
 #include "identity.h"
 
 /* FNV-1a of the file's first line, continuing from @hash; 0 if there is none. */
@@ -39,16 +38,11 @@ static u64 device_identity(dev_t rdev)
 	static const char *const names[] = {
 		"dm/uuid", "wwid", "device/wwid", "serial", "device/serial",
 	};
-	char dir[64], path[128];
-	u64 part, hash = 0;
+	u64 part = hash_line(FORMAT("%s/partition", SYSFS(rdev)), HASH_START), hash = 0;
 
-	snprintf(dir, sizeof(dir), "/sys/dev/block/%u:%u", major(rdev), minor(rdev));
-	snprintf(path, sizeof(path), "%s/partition", dir);
-	part = hash_line(path, HASH_START);
-	for (size_t i = 0; i < ARRAY_SIZE(names) && !hash; i++) {
-		snprintf(path, sizeof(path), "%s/%s%s", dir, part ? "../" : "", names[i]);
-		hash = hash_line(path, part ? part : HASH_START);
-	}
+	for (size_t i = 0; i < ARRAY_SIZE(names) && !hash; i++)
+		hash = hash_line(FORMAT("%s/%s%s", SYSFS(rdev), part ? "../" : "", names[i]),
+				 part ?: HASH_START);
 	return hash;
 }
 

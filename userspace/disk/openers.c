@@ -102,16 +102,13 @@ bool name_loop(dev_t rdev, bool ask, char *who, size_t size)
 {
 	struct survey survey = { .look = is_loop_on, .data = &rdev, .result_size = LOOP_NAME };
 	char file[PATH_MAX], loop[LOOP_NAME] = "";
-	glob_t all;
+	glob_t all __globfree = find_paths("/sys/block/loop*/loop/backing_file");
 
-	if (glob("/sys/block/loop*/loop/backing_file", 0, NULL, &all))
-		return false;
 	for (size_t i = 0; i < all.gl_pathc; i++)
 		if (read_first_line(all.gl_pathv[i], file, sizeof(file)) &&
 		    !strncmp(file, "/dev/", 5) && devices_overlap(block_number(file), rdev))
 			sscanf(all.gl_pathv[i], "/sys/block/%31[^/]", loop);
-	globfree(&all);
-	if (!loop[0] && ask)
+	if (!loop[0] && ask && all.gl_pathc)
 		survey_devices(&survey, loop, 1);
 	if (loop[0])
 		snprintf(who, size, "%s is built on it ('losetup' shows more)", loop);

@@ -3,7 +3,7 @@
 #ifndef RAFTBLK_TOOL_PARTITIONS_H
 #define RAFTBLK_TOOL_PARTITIONS_H
 
-#include <dirent.h>
+#include <glob.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
@@ -14,10 +14,7 @@ void device_add_partitions(dev_t rdev, char *text, size_t size);
 /* Are they the same device, or is one a partition of the other? */
 bool devices_overlap(dev_t a, dev_t b);
 
-/* The folder of a disk in sysfs, which has one for each partition */
-DIR *open_partitions(dev_t rdev);
-
-/* Return the name of the next partition, or NULL, and close @d. */
-const char *next_partition(DIR *d, dev_t rdev, dev_t *part);
+/* The folders of its partitions in sysfs.  The caller frees them. */
+glob_t find_partitions(dev_t rdev);
 
 #endif /* RAFTBLK_TOOL_PARTITIONS_H */

@@ -39,8 +39,29 @@ bool read_first_line(const char *path, char *line, int size)
 
 bool read_attribute(dev_t rdev, const char *name, char *line, int size)
 {
-	return read_first_line(FORMAT("/sys/dev/block/%u:%u/%s", major(rdev), minor(rdev), name),
-			       line, size);
+	return read_first_line(FORMAT("%s/%s", SYSFS(rdev), name), line, size);
+}
+
+char *sysfs_folder(dev_t rdev, char folder[40])
+{
+	snprintf(folder, 40, "/sys/dev/block/%u:%u", major(rdev), minor(rdev));
+	return folder;
+}
+
+dev_t sysfs_number(const char *folder)
+{
+	FILE *f __fclose = fopen(FORMAT("%s/dev", folder), "re");
+	unsigned int major, minor;
+
+	return f && fscanf(f, "%u:%u", &major, &minor) == 2 ? makedev(major, minor) : 0;
+}
+
+glob_t find_paths(const char *pattern)
+{
+	glob_t found = { 0 };
+
+	glob(pattern, 0, NULL, &found);
+	return found;
 }
 
 bool file_has_line(const char *path, const char *text)

@@ -4,6 +4,7 @@
 #define RAFTBLK_TOOL_FILE_H
 
 #include <dirent.h>
+#include <glob.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <sys/types.h>
@@ -21,6 +22,15 @@ void closedir_variable(DIR **d);
 bool read_first_line(const char *path, char *line, int size);
 /* The same for a file in the folder that a block device has in /sys */
 bool read_attribute(dev_t rdev, const char *name, char *line, int size);
+
+/* That folder.  The text lasts to the end of the block. */
+#define SYSFS(rdev)	sysfs_folder(rdev, (char[40]){ })
+char *sysfs_folder(dev_t rdev, char folder[40]);
+/* The number of the device that has this folder, or 0 */
+dev_t sysfs_number(const char *folder);
+
+/* The paths that match, sorted.  The caller frees them. */
+glob_t find_paths(const char *pattern);
 
 bool file_has_line(const char *path, const char *text);
 

@@ -13,6 +13,7 @@
 #include "../disk/survey.h"
 #include "../lib/error.h"
 #include "../lib/file.h"
+#include "../lib/text.h"
 #include "damage.h"
 #include "lvm.h"
 
@@ -35,13 +36,11 @@ struct damaged {
 /* Does this pattern below the device's folder in sysfs lead to a logical volume? */
 static bool leads_to_lv(const char *name, const char *pattern)
 {
-	char path[PATH_MAX], uuid[8] = "";
-	glob_t found = { 0 };
+	glob_t found __globfree = find_paths(FORMAT("/sys/class/block/%s/%s/dm/uuid", name, pattern));
+	char uuid[8] = "";
 
-	snprintf(path, sizeof(path), "/sys/class/block/%s/%s/dm/uuid", name, pattern);
-	if (!glob(path, 0, NULL, &found))
+	if (found.gl_pathc)
 		read_first_line(found.gl_pathv[0], uuid, sizeof(uuid));
-	globfree(&found);
 	return !strncmp(uuid, "LVM-", 4);
 }
 

@@ -11,6 +11,7 @@
 
 #include "../disk/survey.h"
 #include "../lib/file.h"
+#include "../lib/text.h"
 #include "disks.h"
 
 #define ID_LEN		32	/* of LVM's identifiers, without dashes */
@@ -28,30 +29,10 @@ static u32 nr_found;
 
 /* ---- sysfs, which never waits for a device.  A @folder is that of a device there ---- */
 
-static char *folder_of(dev_t rdev, char folder[64])
-{
-	snprintf(folder, 64, "/sys/dev/block/%u:%u", major(rdev), minor(rdev));
-	return folder;
-}
-
-static char *attribute(const char *folder, const char *name, char text[LVM_PATH])
-{
-	char path[PATH_MAX];
-
-	snprintf(path, sizeof(path), "%s/%s", folder, name);
-	read_first_line(path, text, LVM_PATH);
-	return text;
-}
-
 /* The folders of the devices right below.  The caller frees them. */
 static glob_t find_below(const char *folder)
 {
-	char pattern[PATH_MAX];
-	glob_t below = { 0 };
-
-	snprintf(pattern, sizeof(pattern), "%s/slaves/*", folder);
-	glob(pattern, 0, NULL, &below);
-	return below;
+	return find_paths(FORMAT("%s/slaves/*", folder));
 }
 
 /* A mapping's UUID begins with that of its group.  Its name is GROUP-NAME, with doubled dashes. */
@@ -60,11 +41,12 @@ static bool group_at(const char *folder, struct vg *vg)
 	char text[LVM_PATH], id[ID_LEN + 1] = "", *to = vg->name;
 
 	*vg = (struct vg){ 0 };
-	if (sscanf(attribute(folder, "dm/uuid", text), "LVM-%32s", id) != 1)
+	read_first_line(FORMAT("%s/dm/uuid", folder), text, sizeof(text));
+	if (sscanf(text, "LVM-%32s", id) != 1)
 		return false;
 	snprintf(vg->id, sizeof(vg->id), "%.6s-%.4s-%.4s-%.4s-%.4s-%.4s-%.6s", id, id + 6, id + 10,
 		 id + 14, id + 18, id + 22, id + 26);
-	attribute(folder, "dm/name", text);
+	read_first_line(FORMAT("%s/dm/name", folder), text, sizeof(text));
 	for (const char *at = text; *at && to < vg->name + LVM_NAME - 1; at++) {
 		if (*at == '-' && *++at != '-')
 			break;
@@ -75,20 +57,16 @@ static bool group_at(const char *folder, struct vg *vg)
 
 bool lvm_group_of(const char *device, struct vg *vg)
 {
-	char folder[64];
-
-	return group_at(folder_of(block_number(device), folder), vg);
+	return group_at(SYSFS(block_number(device)), vg);
 }
 
 bool lv_mapping_is_stale(const struct lv *lv)
 {
-	char folder[64];
-	glob_t below = find_below(folder_of(block_number(lv->path), folder));
+	glob_t below __globfree = find_below(SYSFS(block_number(lv->path)));
 	bool stale = !below.gl_pathc;
 
 	for (size_t i = 0; i < below.gl_pathc; i++)
 		stale |= !!access(below.gl_pathv[i], F_OK);
-	globfree(&below);
 	return stale;
 }
 
@@ -97,12 +75,10 @@ bool lv_mapping_is_stale(const struct lv *lv)
 /* Return false if it is there already, or no longer exists. */
 static bool add(struct disks *d, dev_t rdev)
 {
-	char folder[64];
-
 	for (u32 i = 0; i < d->nr; i++)
 		if (d->rdev[i] == rdev)
 			return false;
-	if (d->nr == DISKS_MAX || access(folder_of(rdev, folder), F_OK))
+	if (d->nr == DISKS_MAX || access(SYSFS(rdev), F_OK))
 		return false;
 	d->rdev[d->nr++] = rdev;
 	return true;
@@ -117,15 +93,11 @@ static bool is_in_group(const char *folder, const struct vg *vg)
 
 static void add_below(struct disks *d, const char *folder, const struct vg *vg)
 {
-	glob_t below = find_below(folder);
-	unsigned int major, minor;
-	char text[LVM_PATH];
+	glob_t below __globfree = find_below(folder);
 
 	for (size_t i = 0; i < below.gl_pathc; i++)
-		if (!is_in_group(below.gl_pathv[i], vg) &&
-		    sscanf(attribute(below.gl_pathv[i], "dev", text), "%u:%u", &major, &minor) == 2)
-			add(d, makedev(major, minor));
-	globfree(&below);
+		if (!is_in_group(below.gl_pathv[i], vg))
+			add(d, sysfs_number(below.gl_pathv[i]));
 }
 
 /* No mapping says which of two disks with one label is right.  So LVM has to choose, or refuse. */
@@ -138,16 +110,14 @@ static void add_duplicates(struct disks *d, const struct found *disk)
 
 void disks_of_group(struct disks *d, const struct vg *vg)
 {
-	glob_t mappings = { 0 };
+	glob_t mappings __globfree = find_paths("/sys/block/dm-*");
 
 	d->vg = vg;
 	d->nr = 0;
 	d->filtered = false;
-	glob("/sys/block/dm-*", 0, NULL, &mappings);
 	for (size_t i = 0; i < mappings.gl_pathc; i++)
 		if (is_in_group(mappings.gl_pathv[i], vg))
 			add_below(d, mappings.gl_pathv[i], vg);
-	globfree(&mappings);
 	for_each_found(f)
 		if (!strcmp(f->group, vg->id) && add(d, f->rdev))
 			add_duplicates(d, f);
@@ -160,12 +130,11 @@ void disks_of_group(struct disks *d, const struct vg *vg)
 /* A group inside a raftblk volume is its user's business, and hangs without a majority. */
 static bool is_on_volume(const char *folder)
 {
-	glob_t below = find_below(folder);
+	glob_t below __globfree = find_below(folder);
 	bool is = !strncmp(basename(folder), "raftblk", 7);
 
 	for (size_t i = 0; !is && i < below.gl_pathc; i++)
 		is = is_on_volume(below.gl_pathv[i]);
-	globfree(&below);
 	return is;
 }
 
@@ -198,12 +167,11 @@ static bool read_label(const char *path, char id[ID_LEN])
 
 static bool probe(const char *name, const char *path, const void *seconds, void *result)
 {
-	char folder[NAME_MAX + 32];
+	const char *folder = FORMAT("/sys/class/block/%s", name);
 	struct found *f = result;
 	bool has_label;
 	int lock;
 
-	snprintf(folder, sizeof(folder), "/sys/class/block/%s", name);
 	*f = (struct found){ .rdev = block_number(path) };
 	if (!f->rdev || !strncmp(name, "sr", 2) || !strncmp(name, "fd", 2) || is_on_volume(folder))
 		return false;
@@ -243,11 +211,10 @@ void disks_remember(const struct lvm_listing *l, const struct vg *vg)
 
 bool disks_have_lv(const struct disks *d)
 {
-	char folder[64];
 	struct vg outer;
 
 	for (u32 i = 0; i < d->nr; i++)
-		if (group_at(folder_of(d->rdev[i], folder), &outer))
+		if (group_at(SYSFS(d->rdev[i]), &outer))
 			return true;
 	return false;
 }
@@ -259,7 +226,7 @@ bool disks_equal(const struct disks *a, const struct disks *b)
 
 char *disks_format(const struct disks *d)
 {
-	char *text, folder[64], path[PATH_MAX];
+	char *text, path[PATH_MAX];
 	size_t size;
 	FILE *out = open_memstream(&text, &size);
 
@@ -274,7 +241,7 @@ char *disks_format(const struct disks *d)
 			fprintf(out, "[%u:%u]", major(d->rdev[i]), minor(d->rdev[i]));
 		else
 			fprintf(out, "%s/dev/%s", i ? "," : "",
-				basename(realpath(folder_of(d->rdev[i], folder), path) ?: folder));
+				basename(realpath(SYSFS(d->rdev[i]), path) ?: SYSFS(d->rdev[i])));
 	if (fclose(out))
 		abort();
 	/* sysfs has a '!' for each '/' in a name. */

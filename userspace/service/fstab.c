@@ -142,10 +142,8 @@ static bool is_this_volume(const char *what, const char *device)
 static bool is_any_volume(const char *what)
 {
 	bool found = !strncmp(what, "/dev/raftblk", 12);
-	glob_t files __globfree = { };
+	glob_t files __globfree = find_paths(TAGS "/*.tags");
 
-	if (found || glob(TAGS "/*.tags", 0, NULL, &files))
-		return found;
 	for (size_t i = 0; i < files.gl_pathc && !found; i++)
 		found = file_has_line(files.gl_pathv[i], what);
 	return found;

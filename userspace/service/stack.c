@@ -12,7 +12,6 @@
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/swap.h>
-#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "../disk/mounts.h"
@@ -49,23 +48,17 @@ static void walk(struct level *l, void (*work)(struct level *l));
 
 static void walk_to(const char *name, bool on_file, void (*work)(struct level *l))
 {
-	struct level l = { .name = name, .on_file = on_file };
-	char text[32];
-	unsigned int maj, min_;
+	dev_t rdev = sysfs_number(FORMAT("/sys/class/block/%s", name));
 
-	if (!read_first_line(FORMAT("/sys/class/block/%s/dev", name), text, sizeof(text)) ||
-	    sscanf(text, "%u:%u", &maj, &min_) != 2)
-		return;
-	l.rdev = makedev(maj, min_);
-	walk(&l, work);
+	if (rdev)
+		walk(&(struct level){ .rdev = rdev, .name = name, .on_file = on_file }, work);
 }
 
 /* @pattern: below the device's folder in /sys; its last part is the name of another device */
 static void walk_folder(const struct level *l, const char *pattern, void (*work)(struct level *l))
 {
-	glob_t found __globfree = { };
+	glob_t found __globfree = find_paths(FORMAT("%s/%s", SYSFS(l->rdev), pattern));
 
-	glob(FORMAT("/sys/dev/block/%u:%u/%s", major(l->rdev), minor(l->rdev), pattern), 0, NULL, &found);
 	for (size_t i = 0; i < found.gl_pathc; i++)
 		walk_to(strrchr(found.gl_pathv[i], '/') + 1, l->on_file, work);
 }
@@ -73,9 +66,8 @@ static void walk_folder(const struct level *l, const char *pattern, void (*work)
 static void walk_loops(const struct level *l, void (*work)(struct level *l))
 {
 	char file[PATH_MAX], name[32];
-	glob_t found __globfree = { };
+	glob_t found __globfree = find_paths("/sys/block/loop*/loop/backing_file");
 
-	glob("/sys/block/loop*/loop/backing_file", 0, NULL, &found);
 	for (size_t i = 0; i < found.gl_pathc; i++) {
 		if (!read_first_line(found.gl_pathv[i], file, sizeof(file)) ||
 		    sscanf(found.gl_pathv[i], "/sys/block/%31[^/]", name) != 1 || !strcmp(name, l->name))
