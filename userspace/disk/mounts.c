@@ -17,23 +17,6 @@
 
 #define MOUNTS_MS	1000
 
-/* The kernel writes a space as "\040", and so on. */
-static char *unescape(char *path)
-{
-	char *in = path, *out = path;
-	unsigned int c;
-	int n;
-
-	while (*in) {
-		bool escaped = sscanf(in, "\\%3o%n", &c, &n) == 1 && n == 4;
-
-		*out++ = escaped ? (char)c : *in;
-		in += escaped ? 4 : 1;
-	}
-	*out = 0;
-	return path;
-}
-
 /* @pick: returns the path in a line, allocated, or NULL to skip the line */
 static struct paths read_table(const char *file, char *(*pick)(const char *line, dev_t rdev),
 			       dev_t rdev, unsigned int most)
@@ -51,7 +34,7 @@ static struct paths read_table(const char *file, char *(*pick)(const char *line,
 			continue;
 		}
 		memmove(more + 1, more, all.count++ * sizeof(*more));
-		more[0] = unescape(path);
+		more[0] = text_unescape(path);
 		all.path = more;
 	}
 	free(line);
@@ -74,7 +57,7 @@ static char *pick_mount(const char *line, dev_t rdev)
 
 	if ((sscanf(line, "%*u %*u %u:%u", &maj, &min_) == 2 && makedev(maj, min_) == rdev) ||
 	    (rest && sscanf(rest, " - %*s %1023s", source) == 1 &&
-	     same_device_in_dev(unescape(source), rdev)))
+	     same_device_in_dev(text_unescape(source), rdev)))
 		sscanf(line, "%*u %*u %*s %*[^ ] %m[^ ]", &where);
 	return where;
 }

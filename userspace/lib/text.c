@@ -51,6 +51,17 @@ char *text_format(char text[PATH_MAX], const char *fmt, ...)
 	return text;
 }
 
+char *text_unescape(char *text)
+{
+	for (char *at = text; (at = strchr(at, '\\')); at++) {
+		if (strspn(at + 1, "01234567") < 3)
+			continue;
+		*at = (at[1] - '0') << 6 | (at[2] - '0') << 3 | (at[3] - '0');
+		memmove(at + 1, at + 4, strlen(at + 4) + 1);
+	}
+	return text;
+}
+
 char *text_trim(char *text)
 {
 	size_t len = strlen(text);

@@ -20,6 +20,9 @@ void text_add(char *text, size_t size, const char *fmt, ...) __printf(3, 4);
 #define FORMAT(...)	text_format((char[PATH_MAX]){ }, __VA_ARGS__)
 char *text_format(char text[PATH_MAX], const char *fmt, ...) __printf(2, 3);
 
+/* Decode "\040" and the like, as in tables of mounts.  Return @text. */
+char *text_unescape(char *text);
+
 /* Remove white space at both ends.  Return where the text begins now. */
 char *text_trim(char *text);
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "../lib/file.h"
+#include "../lib/text.h"
 #include "fstab_file.h"
 
 #define BOM	"\xef\xbb\xbf"
@@ -11,17 +12,9 @@
 /* mnt_unmangle() would end at the first space that getmntent() has decoded. */
 static char *decode(const char *field)
 {
-	char *text = calloc(strlen(field) + 1, 1), *to = text;
+	char *text = strndup(field, strcspn(field, "\r"));
 
-	while (text && *field && *field != '\r') {
-		if (*field == '\\' && strspn(field + 1, "01234567") >= 3) {
-			*to++ = (field[1] - '0') << 6 | (field[2] - '0') << 3 | (field[3] - '0');
-			field += 4;
-		} else {
-			*to++ = *field++;
-		}
-	}
-	return text;
+	return text ? text_unescape(text) : NULL;
 }
 
 static bool copy_fields(struct mntent *to, const struct mntent *from, char *(*copy)(const char *))
