@@ -152,10 +152,10 @@ dev_t device_number(const struct device *dev)
 	return !fstat(dev->fd, &st) && S_ISBLK(st.st_mode) ? st.st_rdev : 0;
 }
 
-int device_read(const struct device *dev, u64 offset, void *buf, size_t len)
+static int transfer(int fd, bool write, u64 offset, void *buf, size_t len)
 {
 	while (len) {
-		ssize_t n = pread(dev->fd, buf, len, offset);
+		ssize_t n = write ? pwrite(fd, buf, len, offset) : pread(fd, buf, len, offset);
 
 		if (n < 0 && errno == EINTR)
 			continue;
@@ -166,6 +166,11 @@ int device_read(const struct device *dev, u64 offset, void *buf, size_t len)
 		len -= n;
 	}
 	return 0;
+}
+
+int device_read(const struct device *dev, u64 offset, void *buf, size_t len)
+{
+	return transfer(dev->fd, false, offset, buf, len);
 }
 
 static bool written;
@@ -178,18 +183,7 @@ bool device_any_written(void)
 int device_write(const struct device *dev, u64 offset, const void *buf, size_t len)
 {
 	written = true;
-	while (len) {
-		ssize_t n = pwrite(dev->fd, buf, len, offset);
-
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n <= 0)
-			return n ? -errno : -EIO;
-		buf += n;
-		offset += n;
-		len -= n;
-	}
-	return 0;
+	return transfer(dev->fd, true, offset, (void *)buf, len);
 }
 
 int device_sync(const struct device *dev)
