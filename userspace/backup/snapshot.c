@@ -7,6 +7,7 @@
 #include "../disk/scan.h"
 #include "../lib/error.h"
 #include "../lib/size.h"
+#include "../lib/text.h"
 #include "frozen.h"
 #include "snapshot.h"
 
@@ -15,11 +16,8 @@
 /* Return a file descriptor, or -1 with errno. */
 static int lock_name(const char *name)
 {
-	char path[LVM_NAME + sizeof(LOCK_PATH)];
-	int fd;
+	int fd = open(FORMAT(LOCK_PATH, name), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 
-	snprintf(path, sizeof(path), LOCK_PATH, name);
-	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 	if (fd < 0 || !flock(fd, LOCK_EX | LOCK_NB))
 		return fd;
 	close(fd);

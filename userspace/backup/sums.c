@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "../lib/error.h"
+#include "../lib/file.h"
 #include "sums.h"
 
 void sums_text(char text[SUMS_TEXT], const char *sum, const char *file, const char *below)
@@ -14,13 +15,9 @@ void sums_text(char text[SUMS_TEXT], const char *sum, const char *file, const ch
 /* Return its length, or -1. */
 static ssize_t read_text(const struct base *b, const char *name, char text[SUMS_TEXT])
 {
-	int fd = openat(b->dir, name, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-	ssize_t len;
+	int fd __close = openat(b->dir, name, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	ssize_t len = fd < 0 ? -1 : read(fd, text, SUMS_TEXT - 1);
 
-	if (fd < 0)
-		return -1;
-	len = read(fd, text, SUMS_TEXT - 1);
-	close(fd);
 	text[max(len, 0)] = 0;
 	return len;
 }

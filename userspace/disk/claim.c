@@ -11,6 +11,7 @@
 #include "../lib/error.h"
 #include "../lib/file.h"
 #include "../lib/process.h"
+#include "../lib/text.h"
 #include "busy.h"
 #include "claim.h"
 #include "openers.h"
@@ -81,12 +82,10 @@ static bool counts(const struct opener_search *s, int pid, enum use use)
 
 static bool holds_flock(int fd)
 {
-	char path[48], line[128];
+	char line[128];
 	bool holds = false;
-	FILE *f __fclose = NULL;
+	FILE *f __fclose = fopen(FORMAT("/proc/self/fdinfo/%d", fd), "re");
 
-	snprintf(path, sizeof(path), "/proc/self/fdinfo/%d", fd);
-	f = fopen(path, "re");
 	while (f && !holds && fgets(line, sizeof(line), f))
 		holds = !strncmp(line, "lock:", 5) && strstr(line, " FLOCK ");
 	return holds;

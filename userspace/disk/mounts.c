@@ -80,27 +80,20 @@ struct paths swap_areas(void)
 
 bool sees_mount(pid_t pid, dev_t rdev)
 {
-	char file[32] = "/proc/self/mountinfo";
-	struct paths first;
-	bool sees;
+	const char *file = pid ? FORMAT("/proc/%d/mountinfo", pid) : "/proc/self/mountinfo";
+	struct paths first __paths_free = read_table(file, pick_mount, rdev, 1);
 
-	if (pid)
-		snprintf(file, sizeof(file), "/proc/%d/mountinfo", pid);
-	first = read_table(file, pick_mount, rdev, 1);
-	sees = first.count;
-	paths_free(&first);
-	return sees;
+	return first.count;
 }
 
 /* JSON has to be UTF-8, but a path can be anything. */
 static struct json_object *read_mounts(dev_t rdev)
 {
 	struct json_object *all = json_object_new_array();
-	struct paths dirs = mount_points(rdev);
+	struct paths dirs __paths_free = mount_points(rdev);
 
 	for (unsigned int i = dirs.count; i--; )
 		json_object_array_add(all, json_object_new_string(utf8_clean(dirs.path[i])));
-	paths_free(&dirs);
 	return all;
 }
 
@@ -162,11 +155,9 @@ u64 mount_of(const char *path)
 {
 	int fd __close = open(path, O_PATH | O_CLOEXEC);
 	unsigned long long id = 0;
-	char info[64], line[64];
-	FILE *f __fclose = NULL;
+	char line[64];
+	FILE *f __fclose = fopen(FORMAT("/proc/self/fdinfo/%d", fd), "re");
 
-	snprintf(info, sizeof(info), "/proc/self/fdinfo/%d", fd);
-	f = fopen(info, "re");
 	while (f && !id && fgets(line, sizeof(line), f))
 		sscanf(line, "mnt_id: %llu", &id);
 	return id;
@@ -178,11 +169,9 @@ u64 mount_of(const char *path)
  */
 static u64 dead_mount_on(const char *where)
 {
-	char above[PATH_MAX];
 	u64 mount = mount_of(where);
 
-	snprintf(above, sizeof(above), "%s/..", where);
-	return mount_of(above) != mount ? mount : 0;
+	return mount_of(FORMAT("%s/..", where)) != mount ? mount : 0;
 }
 
 u64 mount_on(dev_t rdev, const char *where)
@@ -201,11 +190,10 @@ u64 mount_on(dev_t rdev, const char *where)
 
 bool device_is_swap(dev_t rdev)
 {
-	struct paths areas = swap_areas();
+	struct paths areas __paths_free = swap_areas();
 	bool found = false;
 
 	for (unsigned int i = 0; i < areas.count && !found; i++)
 		found = same_device_in_dev(areas.path[i], rdev);
-	paths_free(&areas);
 	return found;
 }

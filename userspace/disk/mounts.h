@@ -18,6 +18,7 @@ struct paths {
 struct paths mount_points(dev_t rdev);
 struct paths swap_areas(void);
 void paths_free(struct paths *all);
+#define __paths_free	__attribute__((cleanup(paths_free)))
 
 /* All directories where this machine has it mounted, or NULL if the kernel does not say */
 struct json_object *device_mounts(const char *device);

@@ -41,12 +41,11 @@ bool home_is_backup(dev_t rdev)
  */
 static void find_reuse(const char *path, const struct supers *supers, struct copy *c)
 {
-	struct device dev;
+	struct device dev __device_close = { .fd = -1 };
 
 	if (supers->whole == 2 || device_open_shared(&dev, path))
 		return;
 	list_signatures(&dev, c->reused, sizeof(c->reused));
-	device_close(&dev);
 }
 
 static void read_generations(const struct device *dev, const struct raftblk_super *s,

@@ -6,7 +6,6 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/sysmacros.h>
-#include <unistd.h>
 
 #include "../lib/file.h"
 #include "../lib/terminal.h"
@@ -42,7 +41,7 @@ struct thin {
  */
 static bool dm_is(dev_t dev, const char *type, u32 flags, struct dm_answer *a)
 {
-	int fd = open(CONTROL, O_RDWR | O_CLOEXEC);
+	int fd __close = open(CONTROL, O_RDWR | O_CLOEXEC);
 	bool is;
 
 	if (fd < 0)
@@ -58,7 +57,6 @@ static bool dm_is(dev_t dev, const char *type, u32 flags, struct dm_answer *a)
 	};
 	is = !ioctl(fd, DM_TABLE_STATUS, a) && !(a->io.flags & DM_BUFFER_FULL_FLAG) &&
 	     a->io.target_count == 1 && !strcmp(a->target.target_type, type);
-	close(fd);
 	if (!is)
 		explicit_bzero(a, sizeof(*a));
 	return is;

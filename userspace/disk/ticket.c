@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -15,20 +14,9 @@
 #include "identity.h"
 #include "ticket.h"
 
-#define SUFFIX		".ticket"
-#define PATH_TEXT	96
-
-static char *ticket_path(const char *name, char *path)
-{
-	snprintf(path, PATH_TEXT, TICKETS "/%.32s" SUFFIX, name);
-	return path;
-}
-
-static char *key_path(const u8 *uuid, char *path)
-{
-	snprintf(path, PATH_TEXT, TICKETS "/%s.key", UUID_TEXT(uuid));
-	return path;
-}
+#define SUFFIX			".ticket"
+#define TICKET_PATH(name)	FORMAT(TICKETS "/%.32s" SUFFIX, name)
+#define KEY_PATH(uuid)		FORMAT(TICKETS "/%s.key", UUID_TEXT(uuid))
 
 /* ---- the machine that a ticket belongs to; see struct raftblk_disk_ticket ---- */
 
@@ -84,8 +72,7 @@ static int read_ticket(const char *name, struct raftblk_disk_ticket *t)
 {
 	struct raftblk_config config;
 	struct raftblk_super s;
-	char path[PATH_TEXT];
-	int err = read_whole(ticket_path(name, path), t, sizeof(*t));
+	int err = read_whole(TICKET_PATH(name), t, sizeof(*t));
 
 	if (!err && (raftblk_ticket_decode(t, &s, &config) || strcmp(s.name, name)))
 		err = -EBADMSG;
@@ -100,9 +87,7 @@ void ticket_erase(struct raftblk_disk_ticket *t)
 
 bool ticket_exists(const char *name)
 {
-	char path[PATH_TEXT];
-
-	return !name_problem(name) && !access(ticket_path(name, path), F_OK);
+	return !name_problem(name) && !access(TICKET_PATH(name), F_OK);
 }
 
 bool ticket_is_foreign(const char *name)
@@ -122,10 +107,9 @@ bool ticket_is_behind(const struct raftblk_disk_ticket *t)
 
 int ticket_load(const char *name, struct raftblk_disk_ticket *t)
 {
-	char path[PATH_TEXT];
+	const char *path = TICKET_PATH(name);
 	int err = read_ticket(name, t);
 
-	ticket_path(name, path);
 	if (err == -EBADMSG)
 		return fail(REFUSED(DAMAGED), "%s is damaged, or is no ticket of this volume. Run 'raftblk detach %s'. "
 			    "Then remove this client on a member, add it again, and attach it", path, name);
@@ -166,10 +150,9 @@ bool ticket_find(const u8 *uuid, struct raftblk_disk_ticket *t)
 
 int ticket_key(const u8 *uuid, u8 *private_key)
 {
-	char path[PATH_TEXT];
+	const char *path = KEY_PATH(uuid);
 	int folder = etc_lock(), err = min(folder, 0);
 
-	key_path(uuid, path);
 	if (!err && read_whole(path, private_key, RAFTBLK_KEY_LEN)) {
 		get_random_bytes(private_key, RAFTBLK_KEY_LEN);
 		err = etc_replace(path, private_key, RAFTBLK_KEY_LEN);
@@ -179,14 +162,13 @@ int ticket_key(const u8 *uuid, u8 *private_key)
 
 int ticket_store(struct raftblk_disk_ticket *t)
 {
-	char path[PATH_TEXT];
+	const char *path = TICKET_PATH((const char *)t->name);
 	int folder = etc_lock(), ret;
 
 	tie(t, NULL);
-	ticket_path((const char *)t->name, path);
 	ret = etc_unlock(folder, path, folder < 0 ? folder : etc_replace(path, t, sizeof(*t)));
 	if (!ret)
-		unlink(key_path(t->uuid, path));
+		unlink(KEY_PATH(t->uuid));
 	return ret;
 }
 
@@ -202,10 +184,9 @@ int ticket_renew(struct raftblk_disk_ticket *t)
 {
 	const char *name = (const char *)t->name;
 	struct raftblk_disk_ticket old __ticket_erase;
-	char path[PATH_TEXT];
+	const char *path = TICKET_PATH(name);
 	int folder = etc_lock(), err = min(folder, 0);
 
-	ticket_path(name, path);
 	if (!err && !read_ticket(name, &old)) {
 		tie(t, &old);
 		if (is_renewed_by(&old, t))
@@ -216,10 +197,9 @@ int ticket_renew(struct raftblk_disk_ticket *t)
 
 int ticket_delete(const char *name)
 {
-	char path[PATH_TEXT];
+	const char *path = TICKET_PATH(name);
 	int folder = etc_lock(), err = min(folder, 0);
 
-	ticket_path(name, path);
 	if (!err && unlink(path) && errno != ENOENT)
 		err = -errno;
 	return etc_unlock(folder, path, err);

@@ -10,6 +10,7 @@
 
 #include "../lib/file.h"
 #include "../lib/process.h"
+#include "../lib/text.h"
 #include "mounts.h"
 #include "users.h"
 
@@ -36,13 +37,10 @@ static bool is_file_on(const char *path, void *data)
 static bool process_uses(pid_t pid, struct filesystem *fs)
 {
 	static const char *const links[] = { "cwd", "root", "exe" };
-	char path[64];
 
-	for (size_t i = 0; i < ARRAY_SIZE(links); i++) {
-		snprintf(path, sizeof(path), "/proc/%d/%s", pid, links[i]);
-		if (is_file_on(path, fs))
+	for (size_t i = 0; i < ARRAY_SIZE(links); i++)
+		if (is_file_on(FORMAT("/proc/%d/%s", pid, links[i]), fs))
 			return true;
-	}
 	return process_has_link(pid, "fd", is_file_on, fs) ||
 	       process_has_link(pid, "map_files", is_file_on, fs);
 }

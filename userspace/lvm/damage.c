@@ -98,19 +98,13 @@ static bool lvm_copes(const struct damaged *d)
 
 static void read_backup(const char *group, struct lvm_text *backup)
 {
-	char path[PATH_MAX], *text = NULL;
+	FILE *file __fclose = fopen(FORMAT(BACKUPS "/%s", group), "re");
+	char *text __free = NULL;
 	size_t size = 0;
-	FILE *file;
 
 	*backup = (struct lvm_text){ 0 };
-	snprintf(path, sizeof(path), BACKUPS "/%s", group);
-	file = fopen(path, "re");
-	if (!file)
-		return;
-	if (getdelim(&text, &size, 0, file) > 0)
+	if (file && getdelim(&text, &size, 0, file) > 0)
 		lvm_text_take(backup, text);
-	free(text);
-	fclose(file);
 }
 
 /*

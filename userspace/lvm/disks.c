@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
@@ -142,7 +141,7 @@ static bool is_on_volume(const char *folder)
 static int lock_device(dev_t rdev, u32 seconds)
 {
 	struct flock byte = { .l_type = F_WRLCK, .l_start = rdev, .l_len = 1 };
-	int fd = open(RUN_DIR "/lvm-search", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	int fd = run_dir_open("lvm-search", 0600);
 
 	alarm(seconds);
 	fcntl(fd, F_SETLKW, &byte);
@@ -169,16 +168,13 @@ static bool probe(const char *name, const char *path, const void *seconds, void 
 {
 	const char *folder = FORMAT("/sys/class/block/%s", name);
 	struct found *f = result;
-	bool has_label;
-	int lock;
+	int lock __close = -1;
 
 	*f = (struct found){ .rdev = block_number(path) };
 	if (!f->rdev || !strncmp(name, "sr", 2) || !strncmp(name, "fd", 2) || is_on_volume(folder))
 		return false;
 	lock = lock_device(f->rdev, *(const u32 *)seconds);
-	has_label = read_label(path, f->id);
-	close(lock);
-	return has_label;
+	return read_label(path, f->id);
 }
 
 void disks_probe(struct disks *d, u32 seconds, char silent[LVM_PATH])
@@ -187,7 +183,6 @@ void disks_probe(struct disks *d, u32 seconds, char silent[LVM_PATH])
 		.look = probe, .data = &seconds, .result_size = sizeof(*found), .ms = seconds * 1000
 	};
 
-	mkdir(RUN_DIR, 0755);
 	nr_found = survey_devices(&survey, found, DISKS_MAX);
 	strcpy(silent, survey.silent);
 	d->vg = NULL;

@@ -86,10 +86,8 @@ void lv_parse_tags(struct lv *lv, const char *list, bool is_thin_pool)
 
 static void add_tag(struct lv_tags *tags, const char *key, const u8 *uuid)
 {
-	char text[37];
-
 	snprintf(tags->tag[tags->nr++], sizeof(*tags->tag), "%s%s", key,
-		 uuid ? format_uuid(uuid, text) : "");
+		 uuid ? UUID_TEXT(uuid) : "");
 }
 
 struct lv_tags lv_format_tags(const struct lv *lv)

@@ -6,6 +6,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "../lib/file.h"
 #include "sync.h"
 
 #define PRELOAD		"LD_PRELOAD="
@@ -14,19 +15,6 @@
 static const unsigned char library[] = {
 #include "preload/sync_writes.bytes"
 };
-
-/* Return a file in memory, or -errno. */
-static int library_open(void)
-{
-	int fd = memfd_create("sync_writes.so", MFD_CLOEXEC);
-
-	if (fd < 0)
-		return -errno;
-	if (write(fd, library, sizeof(library)) == sizeof(library))
-		return fd;
-	close(fd);
-	return -ENOMEM;
-}
 
 /* Other programs that the tool starts must not get it.  The caller frees the list and its [0]. */
 static char **environment(const char *const *more)
@@ -53,16 +41,17 @@ static char **environment(const char *const *more)
 int spawn_synchronous(pid_t *pid, const char *const *argv, const char *const *more,
 		      posix_spawn_file_actions_t *files, const posix_spawnattr_t *attr)
 {
-	int fd = library_open(), error;
+	int fd __close = memfd_create("sync_writes.so", MFD_CLOEXEC), error;
 	char **env;
 
 	if (fd < 0)
-		return fd;
+		return -errno;
+	if (write(fd, library, sizeof(library)) != sizeof(library))
+		return -ENOMEM;
 	env = environment(more);
 	error = posix_spawn_file_actions_adddup2(files, fd, LIBRARY_FD) ?:
 		posix_spawnp(pid, argv[0], files, attr, (char *const *)argv, env);
 	free(env[0]);
 	free(env);
-	close(fd);
 	return -error;
 }

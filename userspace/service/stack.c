@@ -116,7 +116,7 @@ void stack_thaw(struct level *l)
 
 static void end_swap(const struct level *l)
 {
-	struct paths areas = swap_areas();
+	struct paths areas __paths_free = swap_areas();
 
 	for (unsigned int i = 0; i < areas.count; i++) {
 		const char *path = areas.path[i];
@@ -124,7 +124,6 @@ static void end_swap(const struct level *l)
 		if ((same_device_in_dev(path, l->rdev) || has_file(l, path)) && !swapoff(path))
 			printf("%s is no longer used for swapping\n", path);
 	}
-	paths_free(&areas);
 }
 
 static void remove_device(const struct level *l)
