@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Faults that aim at a new member while the catalog lags behind.  Chance alone seldom does. */
+/* Faults that chance alone seldom brings.  Most aim at a new member while the catalog lags. */
 #include "world.h"
 
 #define AT_JOINS	(1U << 20)	/* in @w.faults */
@@ -67,8 +67,21 @@ static void spoil_successor(struct volume *v)
 				spoil_copy(node_of(m->machine), v);
 }
 
+/* tend frees no copy without a record.  So it has several errors to report, and for good. */
+static void spoil_orphans(struct node *n)
+{
+	u32 nr = 0;
+
+	for_each_volume(v)
+		nr += v->orphan && n->copy[v->nr].member;
+	for_each_volume(v)
+		if (nr > 1 && v->orphan && n->copy[v->nr].member)
+			spoil_copy(n, v);
+}
+
 void ambush_step(void)
 {
+	spoil_orphans(&w.node[0]);
 	if (w.calm || !(w.faults & AT_JOINS))
 		return;
 	for_each_volume(v) {
