@@ -120,7 +120,8 @@ class Admin:
                  self._rescue_one),
                 (f"'raftblk rescue {one.path} --force' goes on", self._rescue_one),
                 (f'{one.name}: [^:]*restore a backup', self._replace_one),
-                (f"{node.name} has no thin pool .*?'raftblk up", lambda node, _: self.up(node)),
+                (f"{node.name} (does not answer, or )?has no thin pool .*?'raftblk up",
+                 lambda node, _: self.up(node)),
                 (f'systemctl start raftblk-tend@{POOL}', lambda node, _: self._tend(node))):
             found = re.search(pattern, text)
             if found and act(node, found) is not False:
