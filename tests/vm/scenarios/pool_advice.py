@@ -35,7 +35,7 @@ def two_numbers(lab, node):
 
     said = node.raftblk('fence', DB, str(number), '--status', timeout=120)
     expect('what a number means', f'this number means {host}. For n{number}, ' in said.err)
-    refused(node, f'member remove db {number}', 'Give a machine by its name')
+    refused(node, f'member remove {DB} {number}', 'Give a machine by its name')
 
 
 def new_disk(lab):
