@@ -2092,6 +2092,17 @@ attribute-sets:
         value: 24
         type: u32
         doc: The node id of the next member that joins.  A lower id that is not listed has left.
+      -
+        name: copies
+        value: 25
+        type: u32
+        doc: >-
+          Refuse to remove a voter unless so many stay.  By default, it is the number of copies that
+          the volume had when its leader's copy was made.  Only with uuid, and only if the pool has
+          the feature catalog, because a leader of release 0.3 hangs up.
+        checks:
+          min: 1
+          max: 15
 
 operations:
   enum-model: unified
@@ -2285,7 +2296,7 @@ operations:
       flags: [admin-perm]
       do:
         request:
-          attributes: [name, minor, shard, uuid, one-group, node-id]
+          attributes: [name, minor, shard, uuid, one-group, node-id, copies]
         reply:
           attributes: [refusal, may-take-effect, peer, asked, answered, answer-lost, keys-version]
     -

@@ -335,6 +335,23 @@ REPLICA_TEST(remove_copy, "a shard gives up only a copy that is one too many")
 	check(remove_now(W1, 3) == 0);
 }
 
+REPLICA_TEST(remove_to_fewer, "in a pool, a removal can say how many copies have to stay")
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = 3, .copies = 3 };
+
+	start_led(3);
+	pass(1000);
+	W1->rep.ini.borrows = true;
+	W1->rep.super.copies = 1;
+	check(change_now(W1, &c) == -ESTALE);
+	W1->rep.super.copies = 3;
+	W1->rep.super.shard = 1;
+	c.copies = 2;
+	check(change_now(W1, &c) == -ESTALE);
+	W1->rep.super.shard = 0;
+	check(change_now(W1, &c) == 0);
+}
+
 REPLICA_TEST(remove_twice, "while a removal is not committed, it is open who the members are")
 {
 	struct raftblk_change set = { .kind = RAFTBLK_CHANGE_SET, .to = 3,

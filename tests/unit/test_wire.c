@@ -242,7 +242,7 @@ TEST(wire_grow, "wire: a member without room says so with an error number")
 
 static bool same_change(const struct raftblk_change *a, const struct raftblk_change *b)
 {
-	return a->kind == b->kind && a->to == b->to && a->role == b->role &&
+	return a->kind == b->kind && a->to == b->to && a->role == b->role && a->copies == b->copies &&
 	       a->size == b->size && a->assume_zero == b->assume_zero && a->tune == b->tune &&
 	       a->io_timeout_ms == b->io_timeout_ms && a->quorum_reads == b->quorum_reads &&
 	       !memcmp(&a->member, &b->member, sizeof(a->member));
@@ -264,6 +264,7 @@ TEST(wire_change, "wire: changes are decoded as they were encoded, and invalid o
 		{ .kind = RAFTBLK_CHANGE_TUNE, .to = 2, .tune = RAFTBLK_TUNE_ALL,
 		  .io_timeout_ms = 30000, .quorum_reads = true,
 		  .member = { .rate_min = 1, .rate_max = 1ULL << 40 } },
+		{ .kind = RAFTBLK_CHANGE_REMOVE, .to = 1, .copies = RAFTBLK_MEMBERS_LIMIT },
 	};
 	struct raftblk_wire_change d, good;
 	struct raftblk_change back;
@@ -297,6 +298,8 @@ TEST(wire_change, "wire: changes are decoded as they were encoded, and invalid o
 	REFUSED(d.part = 2);
 	REFUSED(d.family = 4; d.port = 7);
 	REFUSED(d.addr[8] = 1);
+	raftblk_change_encode(&change[9], &good);
+	REFUSED(d.part++);
 	raftblk_change_encode(&change[8], &good);
 	REFUSED(d.to = 0);
 	REFUSED(d.part = 0);

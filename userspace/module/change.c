@@ -22,6 +22,8 @@ static void put_member(struct nlmsghdr *nlh, const struct raftblk_change *c)
 	nl_put_flag(nlh, RAFTBLK_A_CHANGE_IF_IDLE, c->if_idle);
 	if (c->kind == RAFTBLK_CHANGE_UNFENCE)
 		mnl_attr_put_u64(nlh, RAFTBLK_A_CHANGE_FENCED_AT, c->fenced_at);
+	if (c->copies)
+		mnl_attr_put_u32(nlh, RAFTBLK_A_CHANGE_COPIES, c->copies);
 	if (c->role != RAFTBLK_SET_KEEP)
 		mnl_attr_put_u32(nlh, RAFTBLK_A_CHANGE_ROLE, c->role);
 	if (c->member.addr.family)

@@ -502,11 +502,12 @@ static const struct spec_attr spec_set_change_attrs[] = {
 	{ SPEC_FIELD(nl_change, members, 23, SPEC_NEST),
 	  .nested = &spec_set_member, .multi = true },
 	{ SPEC_FIELD(nl_change, next_id, 24, SPEC_U32) },
+	{ SPEC_FIELD(nl_change, copies, 25, SPEC_U32) },
 };
 
 const struct spec_set spec_set_change = {
 	.attrs = spec_set_change_attrs,
-	.nr = 23,
+	.nr = 24,
 	.size = sizeof(struct nl_change),
 };
 

@@ -331,10 +331,11 @@ struct nl_change {
 	u64 keys_version;
 	struct nl_member *members;
 	u64 next_id;
+	u64 copies;
 	struct {
 		u8 uuid, name, minor, shard, one_group, node_id, role, address, force, if_idle;
 		u8 fenced_at, request, refusal, may_take_effect, peer, asked, answered;
-		u8 answer_lost, blocker, room, keys_version, members, next_id;
+		u8 answer_lost, blocker, room, keys_version, members, next_id, copies;
 	} has;
 };
 extern const struct spec_set spec_set_change;

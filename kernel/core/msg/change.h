@@ -53,6 +53,7 @@ struct raftblk_asker {
  * @epoch: SHARE, for a shard: the root's newest token.  An owner with a lower epoch loses its right
  * @by: FENCE: node id of the member that asks, or 0
  * @if_idle: FENCE: refuse if @to has the device open for writing
+ * @copies: REMOVE, in a pool: so many voters have to stay.  0: as many as the superblock says
  * @fenced_at: UNFENCE: index of the entry that has fenced the member: the version of its row
  * @learner: JOIN: the joiner stays a learner.  Ignored with @witness or @member.replaces
  * @witness: JOIN: the joiner is a witness.  It becomes a voter when it has the log
@@ -156,6 +157,7 @@ struct raftblk_change {
 	u64 epoch;
 	u32 by;
 	bool if_idle;
+	u8 copies;
 	u64 fenced_at;
 	bool learner;
 	bool witness;

@@ -183,7 +183,9 @@ int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_ch
 	c->to = le32_to_cpu(d->to);
 	if (c->kind == RAFTBLK_CHANGE_SET)
 		return decode_set(c, d);
-	return d->part || d->family ? -EPROTO : 0;
+	if (c->kind == RAFTBLK_CHANGE_REMOVE && d->part <= RAFTBLK_MEMBERS_LIMIT)
+		c->copies = d->part;
+	return d->part != c->copies || d->family ? -EPROTO : 0;
 }
 
 u8 raftblk_change_command(enum raftblk_change_kind kind)
@@ -209,6 +211,8 @@ void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_c
 		d->part = c->assume_zero;
 		d->size = cpu_to_le64(c->size);
 	}
+	if (c->kind == RAFTBLK_CHANGE_REMOVE)
+		d->part = c->copies;
 	if (c->kind == RAFTBLK_CHANGE_UPGRADE)
 		d->features = cpu_to_le64(c->features);
 	if (c->kind == RAFTBLK_CHANGE_ELECTION)

@@ -68,6 +68,14 @@ static int parse_fence(struct raftblk_change_cmd *cmd)
 	return 0;
 }
 
+static int parse_remove(struct raftblk_change_cmd *cmd)
+{
+	if (!attr(cmd, COPIES))
+		return 0;
+	cmd->change.copies = nla_get_u32(attr(cmd, COPIES));
+	return attr(cmd, UUID) ? 0 : invalid(cmd, "attribute copies: it needs the attribute uuid");
+}
+
 static bool is_plain(const struct raftblk_group *root)
 {
 	return !root->super.shards && !raftblk_super_is_pool(&root->super) && !root->vol->pool;
@@ -138,7 +146,7 @@ static int parse_question(struct raftblk_change_cmd *cmd)
 {
 	switch (cmd->info->genlhdr->cmd) {
 	case RAFTBLK_CMD_MEMBER_REMOVE:
-		return parse_member(cmd, RAFTBLK_CHANGE_REMOVE);
+		return parse_remove(cmd) ?: parse_member(cmd, RAFTBLK_CHANGE_REMOVE);
 	case RAFTBLK_CMD_MEMBER_SET:
 		return parse_set(cmd) ?: parse_member(cmd, RAFTBLK_CHANGE_SET);
 	case RAFTBLK_CMD_TRANSFER:

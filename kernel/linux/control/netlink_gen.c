@@ -96,13 +96,14 @@ static const struct nla_policy raftblk_attach_nl_policy[RAFTBLK_A_VOLUME_POOL + 
 };
 
 /* RAFTBLK_CMD_MEMBER_REMOVE */
-static const struct nla_policy raftblk_member_remove_nl_policy[RAFTBLK_A_CHANGE_NODE_ID + 1] = {
+static const struct nla_policy raftblk_member_remove_nl_policy[RAFTBLK_A_CHANGE_COPIES + 1] = {
 	[RAFTBLK_A_CHANGE_UUID] = NLA_POLICY_EXACT_LEN(16),
 	[RAFTBLK_A_CHANGE_NAME] = { .type = NLA_NUL_STRING, .len = 31, },
 	[RAFTBLK_A_CHANGE_MINOR] = { .type = NLA_U32, },
 	[RAFTBLK_A_CHANGE_SHARD] = NLA_POLICY_RANGE(NLA_U32, 1, 64),
 	[RAFTBLK_A_CHANGE_ONE_GROUP] = { .type = NLA_FLAG, },
 	[RAFTBLK_A_CHANGE_NODE_ID] = NLA_POLICY_MIN(NLA_U32, 1),
+	[RAFTBLK_A_CHANGE_COPIES] = NLA_POLICY_RANGE(NLA_U32, 1, 15),
 };
 
 static const struct nla_policy raftblk_address_nl_policy[RAFTBLK_A_ADDRESS_PORT + 1] = {
@@ -226,7 +227,7 @@ static const struct genl_ops raftblk_nl_ops[] = {
 		.cmd		= RAFTBLK_CMD_MEMBER_REMOVE,
 		.doit		= raftblk_nl_change_doit,
 		.policy		= raftblk_member_remove_nl_policy,
-		.maxattr	= RAFTBLK_A_CHANGE_NODE_ID,
+		.maxattr	= RAFTBLK_A_CHANGE_COPIES,
 		.flags		= GENL_ADMIN_PERM,
 	},
 	{

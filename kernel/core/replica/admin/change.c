@@ -302,9 +302,12 @@ static bool is_last_voter(const struct raftblk_config *config, const struct raft
 	       raftblk_config_data_voters(config) == 1;
 }
 
-/* Remove member @id from @config.  Return 0, -EAGAIN to try again later, or why it must stay. */
-static int remove_build(struct raftblk_replica *rep, struct raftblk_config *config, u32 id)
+/* Remove member @c->to from @config.  Return 0, -EAGAIN to try again later, or why it must stay. */
+static int remove_build(struct raftblk_replica *rep, struct raftblk_config *config,
+			const struct raftblk_change *c)
 {
+	/* A pool can change a volume's number of copies, and the superblocks keep the old one. */
+	u32 id = c->to, copies = c->copies && !rep->super.shard ? c->copies : rep->super.copies;
 	const struct raftblk_member *m = &config->member[raftblk_config_find(config, id)];
 	bool votes = raftblk_member_votes(m);
 
@@ -313,7 +316,7 @@ static int remove_build(struct raftblk_replica *rep, struct raftblk_config *conf
 	if (is_last_voter(config, m))
 		return -EBUSY;
 	/* The group needs this copy.  The tool's census was out of date. */
-	if (votes && rep->ini.borrows && raftblk_config_data_voters(config) <= rep->super.copies)
+	if (votes && rep->ini.borrows && raftblk_config_data_voters(config) <= copies)
 		return -ESTALE;
 	raftblk_config_remove(config, id);
 	return votes ? vote_may_go(rep, config, id) : check_closed(rep, id);
@@ -367,7 +370,7 @@ static int edit_build(struct raftblk_replica *rep, struct raftblk_config *config
 {
 	switch (c->kind) {
 	case RAFTBLK_CHANGE_REMOVE:
-		return remove_build(rep, config, c->to);
+		return remove_build(rep, config, c);
 	case RAFTBLK_CHANGE_TUNE:
 		return tune_build(config, c);
 	default:
