@@ -23,7 +23,9 @@ static int change(struct volume *v, struct node *asker, struct raftblk_change *c
 {
 	switch (c->kind) {
 	case RAFTBLK_CHANGE_REMOVE:
-		return group_remove(v, asker, c->to) ? 0 : -ETIMEDOUT;
+		if (c->copies && w.old_release)
+			wrong("a leader of release 0.3 hangs up on this removal");
+		return group_remove(v, asker, c->to, c->copies) ? 0 : -ETIMEDOUT;
 	case RAFTBLK_CHANGE_RESIZE:
 		return group_resize(v, asker, c->size * 512) ? 0 : -ETIMEDOUT;
 	case RAFTBLK_CHANGE_FENCE:

@@ -38,16 +38,26 @@ static struct intent *mean(struct node *n, enum verb_kind kind, const char *name
 static void create(struct node *n, u32 number, u32 copies, struct snapshot *from)
 {
 	char name[RAFTBLK_NAME_LEN], content[100] = "--size 1G";
+	u32 named = 0;
 
 	if (!is_free(n) || w.nr_volumes >= (from ? CLONES_UNTIL : CREATES))
 		return;
 	sprintf(name, "name%u", number);
 	if (from)
 		sprintf(content, "--from " POOL "/%s@%s", from->volume->name, from->name);
+	if (w.moves_copies && !from && chance(300)) {
+		named = any_machine()->id;
+		text_add(content, sizeof(content), " --on %u", named);
+	} else if (w.moves_copies && chance(300)) {
+		text_add(content, sizeof(content), " --on any");
+	}
+	if (w.moves_copies && !w.old_release && !from && chance(300))
+		text_add(content, sizeof(content), " --block-size 512");
 	command(n, "create " POOL "/%s --copies %u %s%s", name, copies, content,
 		chance(300) ? " --no-wait" : "");
 	mean(n, CREATE, name)->copies = copies;
 	n->command.intent.snapshot = from;
+	n->command.intent.to = named;
 }
 
 void command_create(struct node *n, u32 name)
@@ -79,6 +89,31 @@ void command_detach(struct node *n, struct volume *v)
 {
 	n->device[v->nr].open &= !is_free(n);
 	command(n, "detach " POOL "/%s", v->name);
+}
+
+void command_copies(struct node *n, struct volume *v, u32 copies)
+{
+	if (!is_free(n))
+		return;
+	command(n, "set " POOL "/%s copies=%u --yes", v->name, copies);
+	mean(n, SET_COPIES, v->name)->copies = copies;
+}
+
+void command_move(struct node *n, struct volume *v, u32 from, u32 to)
+{
+	if (!is_free(n) || from == to)
+		return;
+	command(n, "balance " POOL "/%s --from %u --to %u", v->name, from, to);
+	mean(n, MOVE, v->name)->from = from;
+	n->command.intent.to = to;
+}
+
+void command_balance(struct node *n)
+{
+	if (!is_free(n))
+		return;
+	command(n, "balance " POOL);
+	mean(n, BALANCE, "");
 }
 
 /* ---- machines ---- */

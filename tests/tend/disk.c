@@ -32,6 +32,11 @@ REPLACE(int, device_open, struct device *dev, const char *path, bool write)
 	return device_open_shared(dev, path) ? io_error(path) : EXIT_OK;
 }
 
+REPLACE(u32, device_sector_size, const char *path)
+{
+	return current->node->large_sectors ? 4096 : 512;
+}
+
 /* ---- reading ---- */
 
 static void read_super(const struct replica *r, struct raftblk_super *s)
@@ -128,6 +133,7 @@ REPLACE(int, format_finish, const struct device *dev, const struct raftblk_super
 	if (config->nr == 1)
 		group_found(r->volume, current->node, s->volume_sectors * 512);
 	r->member = s->node_id;
+	r->copies = s->copies;
 	r->state = COPY_DOWN;
 	return mishap() ? io_error(dev->path) : EXIT_OK;
 }
@@ -143,6 +149,7 @@ REPLACE(int, make_founder, const struct device *dev, struct find *f, const u8 *u
 	for (u32 i = 0; i < nr; i++)
 		founders |= 1 << node_of(machine[i])->nr;
 	draft->volume = volume_of(uuid);
+	draft->copies = f->super.copies;
 	draft->maker = current->pid;
 	oracle_founder(draft->volume, current->node, founders);
 	return EXIT_OK;

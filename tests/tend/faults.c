@@ -313,6 +313,8 @@ void users_step(void)
 		return;
 	if (w.takes_snapshots)
 		snapshot_users_step();
+	if (w.moves_copies)
+		placement_users_step();
 	if (chance(60))
 		command_attach(any_node(), any_volume());
 	if (chance(10))

@@ -20,7 +20,7 @@ static bool is_fit(const struct node *n, const struct volume *v)
 	/* An unusable copy is built again in its place, but only from a group that has begun. */
 	bool renews = n->runs && n->copy[v->nr].unusable && v->was_ready;
 
-	return (is_usable(n, v) || renews) && !is_drained(&stored, n->id);
+	return (is_usable(n, v) || renews) && !is_drained(&stored, n->id) && sectors_fit(n, v);
 }
 
 static bool has_kept_majority(const struct volume *v)
@@ -87,13 +87,19 @@ static bool group_is_whole(const struct volume *v, const struct pool_volume *rec
 
 static bool storm_lasts(void)
 {
-	u32 machines = 0, away = 0;
+	for_each_machine(self) {
+		struct sight_machine seen[MACHINES];
+		u32 nr = 0;
 
-	for_each_machine(n) {
-		machines |= n->in_pool << n->nr;
-		away |= n->gone << n->nr;
+		for_each_machine(n)
+			if (n->in_pool)
+				seen[nr++] = (struct sight_machine){
+					n->id, n->gone, w.now - self->lost_at[n->nr]
+				};
+		if (self->runs && is_storm(seen, nr, &stored))
+			return true;
 	}
-	return is_storm(machines, away, &stored);
+	return false;
 }
 
 static bool volume_is_right(const struct volume *v, bool tidied)
@@ -209,6 +215,10 @@ void final(void)
 	settle(false);
 	trace("the administrator tidies up");
 	settle(true);
+	if (w.moves_copies && !w.old_release) {
+		placement_final(administrator());
+		settle(true);
+	}
 	for_each_volume(v)
 		count.whole_at_end += v->was_ready && !v->deleted && !v->orphan;
 }

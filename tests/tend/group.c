@@ -126,6 +126,9 @@ static void replicate(struct volume *v)
 
 static void commit(struct volume *v, const struct sight_group *g)
 {
+	for_each_member(m, &v->group)
+		if (!member_by_id(g, m->id))
+			placement_member_leaves(v, m);
 	v->index++;
 	replicate(v);
 	v->group = *g;
@@ -300,7 +303,7 @@ u32 group_join(struct volume *v, struct node *n, u32 replaces)
 	return mishap() ? 0 : v->next_id - 1;
 }
 
-bool group_remove(struct volume *v, struct node *asker, u32 id)
+bool group_remove(struct volume *v, struct node *asker, u32 id, u32 copies)
 {
 	const struct sight_member *m = member_by_id(&v->group, id);
 	struct sight_group g = v->group;
@@ -310,8 +313,9 @@ bool group_remove(struct volume *v, struct node *asker, u32 id)
 	if (member_is_in_use(v, m))
 		return false;
 	member_delete(&g, id);
+	copies = copies ?: v->leader->copy[v->nr].copies;
 	if (seen_votes(m->seen) &&
-	    (voters(&v->group) <= v->copies || !has_majority(v, &g, v->leader)))
+	    (voters(&v->group) <= copies || !has_majority(v, &g, v->leader)))
 		return false;
 	trace("v%u: member %u on n%u is removed", v->nr, id, m->machine);
 	count.dropped++;

@@ -84,6 +84,8 @@ static void run_seed(void)
 	rng_seed(seed);
 	w.now = SECOND;
 	w.takes_snapshots = seed % 2 == 0;
+	w.moves_copies = seed % 3 == 0;
+	w.old_release = seed % 11 == 0;
 	faults_init();
 	root_init();
 	nodes_init();

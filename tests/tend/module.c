@@ -58,7 +58,7 @@ static void add_root(struct nl_volume **list, const struct node *self)
 	if (is_client(self))
 		field_set_text(root, client_name, "client");
 	root->is_pool = true;
-	root->features = RAFTBLK_FEATURES;
+	root->features = RAFTBLK_FEATURES & ~(w.old_release ? RAFTBLK_FEATURE_CATALOG : 0);
 	root->node_id = self->id;
 	root->quorum = self->has_root;
 	root->owner = w.holder ? w.holder->node->id : 0;

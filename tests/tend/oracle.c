@@ -12,25 +12,42 @@ bool is_drained(const struct catalog *c, u32 id)
 	return or_zero(catalog_machine(c, id), drained);
 }
 
-/* @machines, @away: a bit for each node */
-bool is_storm(u32 machines, u32 away, const struct catalog *c)
+static bool is_replaced(const struct sight_machine *m, const struct catalog *c)
 {
-	for_each_machine(n)
-		if (is_drained(c, n->id))
-			machines &= ~(1 << n->nr);
-	away = __builtin_popcount(away & machines);
-	return away >= 2 && 3 * away > __builtin_popcount(machines);
+	catalog_for_each(r, c, RECORD_VOLUME)
+		if (volume_has_copy(&r->volume, m->id))
+			return false;
+	return m->away_ms >= catalog_replace_after(c);
+}
+
+/* Have two machines, and more than a third, gone within one replace-after? */
+bool is_storm(const struct sight_machine *machine, u32 nr, const struct catalog *c)
+{
+	u64 away_ms[MACHINES];
+	u32 all = 0, away = 0;
+
+	for (const struct sight_machine *m = machine; m < machine + nr; m++) {
+		if (is_drained(c, m->id))
+			continue;
+		all++;
+		if (m->away && !is_replaced(m, c))
+			away_ms[away++] = m->away_ms;
+	}
+	for (u32 last = 0; last < away; last++) {
+		u32 together = 0;
+
+		for (u32 i = 0; i < away; i++)
+			together += away_ms[i] >= away_ms[last] &&
+				    away_ms[i] <= away_ms[last] + catalog_replace_after(c);
+		if (together >= 2 && 3 * together > all)
+			return true;
+	}
+	return false;
 }
 
 static bool sees_storm(const struct sight *s, const struct catalog *c)
 {
-	u32 machines = 0, away = 0;
-
-	for (const struct sight_machine *m = s->machine; m < s->machine + s->nr_machines; m++) {
-		machines |= 1 << (m->id - 1);
-		away |= m->away << (m->id - 1);
-	}
-	return away && is_storm(machines, away, c);
+	return is_storm(s->machine, s->nr_machines, c);
 }
 
 static bool is_fine(enum seen seen)
@@ -73,7 +90,7 @@ static void check_given_up(const struct process *p, u32 volume, const struct pla
 
 	if (is_drained(&stored, place->machine))
 		return;
-	if (sees_storm(p->sight, &stored))
+	if (sees_storm(p->sight, &stored) && sees_storm(p->sight, p->catalog))
 		wrong("v%u: the copy of n%u is given up in a storm", volume, place->machine);
 	/* A copy that was never begun may be made elsewhere at once. */
 	if (place->seen == SEEN_ABSENT && !m->away)
@@ -164,6 +181,7 @@ static struct volume *note_new(const struct process *p, const struct pool_volume
 		wrong("nobody has asked for the volume %s", record->name);
 	*v = (struct volume){
 		.nr = w.nr_volumes++, .maker = p->pid, .copies = p->intent.copies,
+		.first_copies = p->intent.copies, .block_size = record->block_size,
 		.log_bytes = record->log_bytes, .extent = record->extent,
 	};
 	strcpy(v->name, record->name);
@@ -174,8 +192,10 @@ static struct volume *note_new(const struct process *p, const struct pool_volume
 	return v;
 }
 
-static void check_volume(const struct process *writer, const struct pool_volume *record)
+static void check_volume(const struct process *writer, const struct record *old,
+			 const struct pool_volume *record)
 {
+	bool is_new = !volume_of(record->uuid);
 	struct volume *v = volume_of(record->uuid) ?: note_new(writer, record);
 	u32 wanted = 0;
 
@@ -197,6 +217,7 @@ static void check_volume(const struct process *writer, const struct pool_volume 
 		wanted += p->wanted;
 		count.refused += p->own == OWN_REFUSED;
 	}
+	placement_stored(v, is_new ? NULL : &old->volume, record);
 	if (wanted > v->copies)
 		wrong("v%u wants too many machines", v->nr);
 }
@@ -209,7 +230,9 @@ void oracle_stored(const struct process *p, const struct record *old, const stru
 	    (new->kind != RECORD_VOLUME || memcmp(old->volume.uuid, new->volume.uuid, 16)))
 		wrong("the record of v%u is written over", volume_of(old->volume.uuid)->nr);
 	if (new->kind == RECORD_VOLUME)
-		check_volume(p, &new->volume);
+		check_volume(p, old, &new->volume);
+	if (new->kind == RECORD_MACHINE && new->machine.sector_size && w.old_release)
+		wrong("release 0.3 cannot read the record of n%u", new->machine.id);
 	if (new->kind == RECORD_MACHINE)
 		current->drained = new->machine.drained ? node_of(new->machine.id) : NULL;
 	oracle_snapshots_stored(p, old, new);
@@ -303,7 +326,7 @@ void oracle_free(const struct volume *v, const struct node *n)
 void oracle_attach(const struct volume *v)
 {
 	if (v->from ? 2 * __builtin_popcount(v->begun) <= __builtin_popcount(v->founders) :
-		      2 * v->most_voters <= v->copies)
+		      2 * v->most_voters <= v->first_copies)
 		wrong("v%u is attached before a majority of its copies vote", v->nr);
 }
 

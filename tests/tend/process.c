@@ -41,6 +41,7 @@ static void run_tool(void)
 		argv[argc++] = strsep(&rest, " ");
 	code = __real_main(argc, argv);
 	trace("n%u: '%s' ends with %d", current->node->id, current->line, code);
+	current->code = code;
 	oracle_exit(current, code);
 	process_end(current);
 }

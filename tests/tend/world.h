@@ -50,6 +50,8 @@
  * @untrusted: it was in a thin pool that failed, or has the tag of a suspect
  * @minor: 0 unless the module has it
  * @member: the id in its superblock, or 0
+ * @copies: the number in its superblock
+ * @released: a command has let it go, so no device may end with it
  * @spoilt: it will never work again
  * @unusable: but a new copy on its machine would, and a start says so
  * @outlived: while it was down, its group has committed a join that replaces it
@@ -75,6 +77,8 @@ struct replica {
 	enum copy_state state;
 	u32 minor;
 	u32 member;
+	u32 copies;
+	bool released;
 	u64 index;
 	u64 writes;
 	u64 ready_at;
@@ -146,6 +150,7 @@ struct snapshot {
  * @maker: the pid of its command
  * @was_ready, @deleted: its record has said so.  The record of its @heir also deletes it
  * @orphan: its record was destroyed
+ * @first_copies: how many it was made with
  * @most_voters: that its group has ever had
  * @shared: another machine has asked to join
  * @writes: its last write.  Writes are numbered through all volumes, so this names its content
@@ -166,6 +171,8 @@ struct volume {
 	bool deleted;
 	bool orphan;
 	bool shared;
+	u32 first_copies;
+	u32 block_size;
 	u32 most_voters;
 	u64 writes;
 	u64 used;
@@ -188,11 +195,15 @@ struct volume {
 	u32 begun;
 };
 
-enum verb_kind { OTHER, CREATE, DELETE, DELETE_BY_FORCE, TAKE, DELETE_SNAPSHOT, ROLL_BACK };
+enum verb_kind {
+	OTHER, CREATE, DELETE, DELETE_BY_FORCE, TAKE, DELETE_SNAPSHOT, ROLL_BACK, SET_COPIES, MOVE,
+	BALANCE,
+};
 
 /**
  * struct intent - what the user means by a command.  The oracle allows it nothing else
  * @name, @copies: of the volume
+ * @from, @to: the machines that are to lose and to get a copy, or 0
  * @snapshot: the one that the command names
  * @together: the volumes that get a snapshot
  */
@@ -201,6 +212,8 @@ struct intent {
 	char name[RAFTBLK_NAME_LEN];
 	u32 copies;
 	u32 keep;
+	u32 from;
+	u32 to;
 	struct snapshot *snapshot;
 	struct volume *together[TOGETHER];
 };
@@ -214,6 +227,8 @@ struct intent {
  * @defers, @interrupted: how many of its callers put signals off; whether one has come
  * @heard: the nodes that it reached when it last had the root's exclusive right
  * @unsure: its last write to the catalog has failed, but was stored
+ * @code: its exit code, once it has ended
+ * @orders: how often it has changed where copies should be
  * @ended: a bit for each minor number that it has taken down since it listed them
  * @taken, @gave_up: the last snapshot that it has asked for; it has deleted that again
  * @drained, @named_undrain: the machine that it has left drained; it has printed how to undo that
@@ -231,6 +246,8 @@ struct process {
 	bool interrupted;
 	u32 heard;
 	bool unsure;
+	int code;
+	u32 orders;
 	u64 ended;
 	struct snapshot *taken;
 	bool gave_up;
@@ -278,6 +295,7 @@ struct node {
 	u64 lost_at[NODES];
 	u64 ails_until[AILMENTS];
 	bool started;
+	bool large_sectors;
 	bool has_thin;
 	bool thin_failed;
 	bool thin_repaired;
@@ -299,6 +317,8 @@ struct node {
  * struct world - all of one seed
  * @calm: the faults have ended
  * @takes_snapshots: its users do, and make clones and rollbacks
+ * @moves_copies: its users do, change their number, and say where they should be
+ * @old_release: the root lacks the feature catalog, as with a machine of 0.3
  * @faults: a bit for each kind that this seed has
  * @stalls, @kills, @errors: how often a step is late, is the last one, or fails; in permille
  * @heal_at: when the network is whole again
@@ -308,6 +328,8 @@ struct world {
 	u64 now;
 	bool calm;
 	bool takes_snapshots;
+	bool moves_copies;
+	bool old_release;
 	u32 faults;
 	u32 stalls;
 	u32 kills;
@@ -375,6 +397,11 @@ static inline bool ails(const struct node *n, enum ailment what)
 	return w.now < n->ails_until[what];
 }
 
+static inline bool sectors_fit(const struct node *n, const struct volume *v)
+{
+	return !n->large_sectors || v->block_size == 4096;
+}
+
 /* Does an operation fail by chance? */
 static inline bool mishap(void)
 {
@@ -389,6 +416,8 @@ static inline bool mishap(void)
 	X(old_held_back) X(dropped) X(resized) X(freed) X(freed_unasked) X(refused) X(given_up) \
 	X(storms) X(writes) X(deleted) X(fenced) X(name_taken) X(removed) X(damaged) \
 	X(deposed_answers) X(whole_at_end) X(interrupted) X(advised) \
+	X(made_while_away) X(made_again) X(more_copies) X(fewer_copies) X(moved) X(taken_back) \
+	X(balanced) X(attached_while_leaving) \
 	X(lvm_killed) X(lvm_hung) X(resumed) X(repairs_noted) \
 	X(snapshots) X(taken_together) X(waited_for_turn) X(attempts_again) X(pauses_run_out) \
 	X(images_rejected) X(abandoned) X(pruned) X(images_freed) X(drafts_freed) X(drafts_kept) \
@@ -468,7 +497,7 @@ bool group_can_ask(struct volume *v, const struct node *asker);
 u32 group_list(struct volume *v, struct node *asker, struct sight_group *g);
 /* Return the new member's id, or 0. */
 u32 group_join(struct volume *v, struct node *n, u32 replaces);
-bool group_remove(struct volume *v, struct node *asker, u32 id);
+bool group_remove(struct volume *v, struct node *asker, u32 id, u32 copies);
 bool group_resize(struct volume *v, struct node *asker, u64 size);
 /* These two return 0 or -errno.  @at: the fence to lift; gets that which is there instead */
 int group_fence(struct volume *v, struct node *asker, struct node *user, bool if_idle);
@@ -482,6 +511,9 @@ void command_create(struct node *n, u32 name);
 void command_attach(struct node *n, struct volume *v);
 void command_detach(struct node *n, struct volume *v);
 void command_delete(struct node *n, struct volume *v, bool force);
+void command_copies(struct node *n, struct volume *v, u32 copies);
+void command_move(struct node *n, struct volume *v, u32 from, u32 to);
+void command_balance(struct node *n);
 void command_drain(struct node *n, struct node *target, bool drained);
 void command_remove(struct node *n, struct node *target);
 
@@ -502,7 +534,7 @@ void ambush_step(void);
 
 /* oracle.c */
 bool is_drained(const struct catalog *c, u32 id);
-bool is_storm(u32 machines, u32 away, const struct catalog *c);
+bool is_storm(const struct sight_machine *machine, u32 nr, const struct catalog *c);
 void oracle_stored(const struct process *p, const struct record *old, const struct record *new);
 void oracle_deleted(struct volume *v);
 void oracle_found(const struct volume *v);
@@ -511,6 +543,14 @@ void oracle_exit(const struct process *p, int code);
 void oracle_free(const struct volume *v, const struct node *n);
 void oracle_attach(const struct volume *v);
 void oracle_remove(const struct node *n);
+
+/* placement.c */
+void placement_users_step(void);
+/* @old is NULL for the first record of @v. */
+void placement_stored(struct volume *v, const struct pool_volume *old,
+		      const struct pool_volume *new);
+void placement_member_leaves(const struct volume *v, const struct sight_member *m);
+void placement_final(struct node *admin);
 
 /* final.c */
 extern char complaint[100];

@@ -19,6 +19,19 @@ sends "verify 906" verify late
 sends "down 905" down tank/late --force
 
 refused "delete takes no short name" 1 "'db' is a volume, not a pool" tool delete db --yes
+refused "copies of a plain volume" 1 "for a volume in a pool" tool set plain copies=3
+refused "copies beside another setting" 2 "no other setting" tool set db shared=no copies=3
+refused "no copies" 2 "1 to 15" tool set db copies=0
+refused "too many copies, of a volume that is not up" 2 "1 to 15" tool set tank/far copies=16
+refused "a move without a target" 2 "both machines" tool balance tank/far --from 1
+refused "a move without a volume" 2 "both machines" tool balance tank --from 1 --to 2
+refused "a move of shards" 2 "both machines" tool balance wide --from 1 --to 2
+refused "a move to the same machine" 2 "same machine" tool balance db --from 1 --to 1
+refused "a move to no machine" 1 "no machine with" tool balance db --from 1 --to 9
+refused "a machine twice" 2 "twice" tool create tank/new --size 1G --on 1,1
+refused "an empty name of a machine" 2 "commas" tool create tank/new --size 1G --on 1,
+refused "more machines than copies" 2 "give --copies" tool create tank/new --size 1G --copies 1 --on 1,2
+refused "machines for a clone" 2 "only be 'any'" tool create tank/new --from tank/db@x --on 1
 refused "machines belong to the pool" 2 "name it as 'tank'" tool member remove db 3
 refused "a pool has no data to fence" 2 "'tank' is a pool" tool fence tank 3
 refused "a shard has no name" 2 "handled as a whole" tool down wide/1

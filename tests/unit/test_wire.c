@@ -242,10 +242,10 @@ TEST(wire_grow, "wire: a member without room says so with an error number")
 
 static bool same_change(const struct raftblk_change *a, const struct raftblk_change *b)
 {
-	return a->kind == b->kind && a->to == b->to && a->role == b->role && a->copies == b->copies &&
+	return a->kind == b->kind && a->to == b->to && a->role == b->role &&
 	       a->size == b->size && a->assume_zero == b->assume_zero && a->tune == b->tune &&
 	       a->io_timeout_ms == b->io_timeout_ms && a->quorum_reads == b->quorum_reads &&
-	       !memcmp(&a->member, &b->member, sizeof(a->member));
+	       a->copies == b->copies && !memcmp(&a->member, &b->member, sizeof(a->member));
 }
 
 TEST(wire_change, "wire: changes are decoded as they were encoded, and invalid ones are refused")

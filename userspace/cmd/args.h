@@ -71,6 +71,8 @@ enum opt_id {
 	OPT_KEEP,
 	OPT_UNDRAIN,
 	OPT_FULL,
+	OPT_ON,
+	OPT_TO,
 	OPT_MAX
 };
 
@@ -177,6 +179,7 @@ enum verb_pools {
  * @needs_up: refuse a target that is not up, except as @pools allows
  * @unnamed: if the volume's name was left out, return where in the arguments it belongs, else -1.
  *	NULL if it has to be given, or if the verb does without it
+ * @by_catalog: NULL, or tells the command lines for which POOLS_BY_NAME holds instead of @pools
  * @any_module: it works with the module of the first release, too
  */
 struct verb {
@@ -196,6 +199,7 @@ struct verb {
 	int (*unnamed)(const struct args *a);
 	bool any_module;
 	enum verb_pools pools;
+	bool (*by_catalog)(const struct args *a);
 };
 
 int args_parse(struct args *a, const struct verb *v, int argc, char **argv);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* balance: give each machine its share of a volume's shards. */
+/* balance: give each machine its share of a pool's copies, or of a volume's shards. */
 #include <stdio.h>
 
 #include "../lib/error.h"
@@ -9,6 +9,35 @@
 #include "args.h"
 #include "verbs.h"
 
+static bool moves_one(const struct args *a)
+{
+	return a->opt[OPT_FROM] || a->opt[OPT_TO];
+}
+
+static int refuse_move(void)
+{
+	return fail(EXIT_USAGE, "to move one copy, name a volume of a pool and both machines, as in 'raftblk "
+		    "balance tank/db --from n2 --to n4'");
+}
+
+static int move_one(struct target *t, const struct args *a)
+{
+	struct pool *p = t->pool;
+	struct pool_volume v;
+	u32 from = 0, to = 0;
+	int ret;
+
+	if (!a->opt[OPT_FROM] || !a->opt[OPT_TO] || a->opt[OPT_DRAIN] || a->opt[OPT_UNDRAIN])
+		return refuse_move();
+	ret = target_open_pool(t) ?: pool_check_member(p) ?:
+	      pool_find_machine(p, a->opt[OPT_FROM], &from) ?:
+	      pool_find_machine(p, a->opt[OPT_TO], &to);
+	if (!ret && from == to)
+		return fail(EXIT_USAGE, "--from and --to name the same machine");
+	return ret ?: pool_find_volume(p, t->name, &v) ?:
+	       pooled_move(p, &v, from, to, a->opt[OPT_DRY_RUN]);
+}
+
 static int balance_pool(struct target *t, const struct args *a)
 {
 	struct pool *p = t->pool;
@@ -17,15 +46,14 @@ static int balance_pool(struct target *t, const struct args *a)
 	u32 machine = 0;
 	int ret;
 
-	if (!node || (drained && a->opt[OPT_UNDRAIN]) || a->opt[OPT_DRY_RUN])
-		return fail(EXIT_USAGE, "a pool puts each new copy on its emptiest machine, and replaces lost "
-			    "ones by itself. To move copies, give only --drain NODE, or only --undrain NODE");
-	ret = target_open_pool(t) ?: pool_check_member(p) ?:
-	      node_find(p->root, NODE_MEMBER, node, &machine);
-	if (!ret && !sight_machine(p->sight, machine))
-		ret = fail(REFUSED(NOT_FOUND), "%s has no machine with the node id %u; 'raftblk status %s' lists them",
-			   p->name, machine, p->name);
-	ret = ret ?: pool_set_drained(p, machine, drained);
+	if (moves_one(a))
+		return refuse_move();
+	if (node && ((drained && a->opt[OPT_UNDRAIN]) || a->opt[OPT_DRY_RUN]))
+		return fail(EXIT_USAGE, "in a pool, give only --drain NODE, or only --undrain NODE");
+	ret = target_open_pool(t) ?: pool_check_member(p);
+	if (!node)
+		return ret ?: pool_balance(p, a->opt[OPT_DRY_RUN]);
+	ret = ret ?: pool_find_machine(p, node, &machine) ?: pool_set_drained(p, machine, drained);
 	if (!ret && !drained)
 		printf("%s may get copies again\n", pool_host(p, machine));
 	return ret || !drained ? ret : pool_await_drain(p, machine);
@@ -38,6 +66,8 @@ static int balance_volume(struct target *t, const struct args *a)
 	u32 drain = 0;
 	int ret;
 
+	if (moves_one(a))
+		return refuse_move();
 	if (a->opt[OPT_UNDRAIN])
 		return fail(EXIT_USAGE, "--undrain is only for a pool");
 	if (t->kind != TARGET_SHARDS)
@@ -56,19 +86,22 @@ static int balance_volume(struct target *t, const struct args *a)
 static const struct opt balance_opts[] = {
 	{ OPT_DRAIN, "drain", "NODE", "also take copies from this machine, which is to leave", FOR_ALL },
 	{ OPT_UNDRAIN, "undrain", "NODE", "in a pool: let this machine get copies again", FOR_ALL },
+	{ OPT_FROM, "from", "NODE", "with POOL/NAME: move the copy that this machine has", FOR_ALL },
+	{ OPT_TO, "to", "NODE", "with --from: the machine that gets it", FOR_ALL },
 	{ OPT_DRY_RUN, "dry-run", NULL, "print what each machine would do, and do nothing", FOR_ALL },
 	OPT_END
 };
 
 const struct verb balance_verb = {
 	.name = "balance", .args = "[NAME]", .min = 0, .max = 1,
-	.summary = "give each machine its share of a volume's shards",
+	.summary = "give each machine its share of a pool's copies, or of shards",
 	.opts = balance_opts, .unnamed = args_first_missing, .pools = POOLS_ROOT_ONLY,
-	.on = { [TARGET_OTHER] = balance_volume, [TARGET_POOL] = balance_pool },
-	.needs_up = true,
+	.on = { [TARGET_OTHER] = balance_volume, [TARGET_POOL] = balance_pool,
+		[TARGET_POOLED] = move_one },
+	.needs_up = true, .by_catalog = moves_one,
 	.help =
-	"Run it on any machine, while the volume is in use. This machine does the following,\n"
-	"and so does each other one on which 'raftblk tend' runs:\n"
+	"Run it on any machine, while the volume is in use. With shards, this machine does the\n"
+	"following, and so does each other one on which 'raftblk tend' runs:\n"
 	"\n"
 	"1. It frees the logical volumes of copies that have moved to other machines.\n"
 	"2. It takes its part of the shards that lack a copy. The copies of a machine that\n"
@@ -81,6 +114,12 @@ const struct verb balance_verb = {
 	"it leads. If the command names machines, run it on those too, in any order or at\n"
 	"the same time, until it names none. Then the shares differ by one shard at most.\n"
 	"You can interrupt it and run it again.\n"
+	"\n"
+	"In a pool, it moves one copy at a time: first out of thin pools that are 70 % full,\n"
+	"then until the machines have promised about the same part of their room. A copy\n"
+	"stays if its machine has attached the volume, or has snapshots of it. With POOL/NAME,\n"
+	"--from and --to, it moves that one copy. If you interrupt it, the present move goes\n"
+	"on; run it again for the rest.\n"
 	"\n"
 	"In a pool, --drain moves all copies of a machine to others, and it gets no new ones.\n"
 	"Run it once, on any machine with disks. If you interrupt it, the copies still move.\n"

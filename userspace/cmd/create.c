@@ -302,6 +302,8 @@ static int create_root(struct target *t, const struct args *a)
 
 	if (a->opt[OPT_FROM])
 		return fail(EXIT_USAGE, "--from makes a volume in the snapshot's pool; name it as POOL/NAME");
+	if (a->opt[OPT_ON])
+		return fail(EXIT_USAGE, "--on is for a volume in a pool; name it as POOL/NAME");
 	ret = check_device_or_group(a) ?: adopt_check_options(a) ?: large_writes_check(a);
 	if (ret)
 		return ret;
@@ -378,8 +380,44 @@ static int find_origin(struct pool *p, const char *text, struct pool_volume *v)
 	return ret;
 }
 
+static int add_named(struct pool *p, const char *name, u32 copies, struct placement *where)
+{
+	u32 machine;
+	int ret = pool_find_machine(p, name, &machine);
+
+	if (ret)
+		return ret;
+	for (u32 i = 0; i < where->nr_named; i++)
+		if (where->named[i] == machine)
+			return fail(EXIT_USAGE, "--on names %s twice, but a machine takes only one copy", name);
+	if (where->nr_named == copies)
+		return fail(EXIT_USAGE, "--on names more machines than the volume has copies; give --copies too");
+	where->named[where->nr_named++] = machine;
+	return EXIT_OK;
+}
+
+static int parse_on(struct pool *p, const struct args *a, u32 copies, struct placement *where)
+{
+	int ret = EXIT_OK;
+
+	*where = (struct placement){ .preferred = a->opt[OPT_ON] ? 0 : p->self };
+	if (!a->opt[OPT_ON] || args_is(a, OPT_ON, "any"))
+		return EXIT_OK;
+	if (a->opt[OPT_FROM])
+		return fail(EXIT_USAGE, "a clone begins on the machines that have the snapshot, so --on can only "
+			    "be 'any'; move its copies afterwards with 'raftblk balance'");
+	for (char *rest = strdupa(a->opt[OPT_ON]); rest && !ret;) {
+		const char *name = strsep(&rest, ",");
+
+		ret = name[0] ? add_named(p, name, copies, where) :
+		      fail(EXIT_USAGE, "--on is 'any', or machines with commas between them, as in n1,n2");
+	}
+	return ret;
+}
+
 static int create_pooled(struct target *t, const struct args *a)
 {
+	struct placement where;
 	struct pool_volume v;
 	int ret = parse_pooled(a, &v) ?: target_open_pool(t);
 
@@ -391,9 +429,9 @@ static int create_pooled(struct target *t, const struct args *a)
 	if (!strcmp(t->name, t->pool_name))
 		return fail(EXIT_USAGE, "a volume cannot have the name of its pool; choose another one");
 	snprintf(v.name, sizeof(v.name), "%s", t->name);
-	return pool_check_member(t->pool) ?:
+	return pool_check_member(t->pool) ?: parse_on(t->pool, a, v.copies, &where) ?:
 	       (a->opt[OPT_FROM] ? find_origin(t->pool, a->opt[OPT_FROM], &v) : EXIT_OK) ?:
-	       pooled_create(t->pool, &v, !a->opt[OPT_NO_WAIT]);
+	       pooled_create(t->pool, &v, &where, !a->opt[OPT_NO_WAIT]);
 }
 
 static const struct opt create_opts[] = {
@@ -414,6 +452,8 @@ static const struct opt create_opts[] = {
 	{ OPT_SHARDS, "shards", "N", "with --vg: number of shards, 1 to 64; it cannot be changed", FOR_SHARDS },
 	{ OPT_COPIES, "copies", "N",
 	  "copies of each shard, or of a volume in a pool: 1 to 15; 3 by default", FOR_SHARDS | FOR_POOLED | FOR_CLONE },
+	{ OPT_ON, "on", "NODE,...|any",
+	  "in a pool: these machines get a copy; with 'any', this one is not preferred", FOR_POOLED | FOR_CLONE },
 	{ OPT_LOG_SIZE, "log-size", "SIZE",
 	  "size of the log; by default a sixteenth of DEV, 16 to 512 MiB, or what --size leaves", FOR_VOLUMES },
 	OPT_DEF_LOG_DEVICE,
@@ -462,6 +502,10 @@ const struct verb create_verb = {
 	"volume on any of them. That needs no --addr, and also takes --copies, --block-size,\n"
 	"--log-size and --large-writes. With --from instead of --size, the volume is a clone\n"
 	"of a snapshot, and no data is copied on the machines that have that.\n"
+	"\n"
+	"One copy is on this machine, unless --on is given. The rest go to the machines that\n"
+	"have promised the least. A majority of the copies is enough to begin with: a machine\n"
+	"that is away makes its copy when it is back.\n"
 	"\n"
 	"With --vg, --shards and --size, the volume is split into shards, each on a logical\n"
 	"volume. Machines that join take their share of them, so the volume can grow beyond\n"

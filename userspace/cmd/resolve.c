@@ -148,6 +148,8 @@ static int resolve(struct target *t, struct args *a)
 
 	if (at < 0)
 		return EXIT_OK;
+	if (a->verb->by_catalog && a->verb->by_catalog(a))
+		how = POOLS_BY_NAME;
 	target_set_name(t, a->pos[at]);
 	if (how == POOLS_BY_FULL_NAME || (how == POOLS_BY_NAME && t->kind == TARGET_POOLED))
 		return EXIT_OK;

@@ -80,8 +80,8 @@ static int put_setting(struct nl_settings *s, const char *setting)
 		return fail(EXIT_USAGE, "unknown setting '%s'; the settings are io-timeout=TIME, "
 			    "read-mode=lease or read-mode=quorum, election=raft or election=paxos, "
 			    "shared=yes or shared=no, encrypt=on or encrypt=off, cache=writethrough or "
-			    "cache=writeback, rate-min=SIZE, rate-max=SIZE, and for a pool replace-after=TIME",
-			    setting);
+			    "cache=writeback, rate-min=SIZE, rate-max=SIZE, and for a pool replace-after=TIME "
+			    "and for its volumes copies=N", setting);
 	s->has_read_mode = true;
 	s->quorum_reads = !strcmp(setting, "read-mode=quorum");
 	return EXIT_OK;
@@ -107,6 +107,32 @@ static int unnamed_set(const struct args *a)
 	return strchr(a->pos[0], '=') ? 0 : -1;
 }
 
+static bool sets_copies(const struct args *a)
+{
+	for (int i = 1; i < a->nr_pos; i++)
+		if (!strncmp(a->pos[i], "copies=", 7))
+			return true;
+	return false;
+}
+
+static int set_copies(struct target *t, const struct args *a)
+{
+	confirm_fn *confirm = a->opt[OPT_YES] ? confirm_unasked : confirm_name;
+	struct pool_volume v;
+	u32 copies;
+
+	if (a->nr_pos > 2)
+		return fail(EXIT_USAGE, "copies goes with no other setting; set the others by themselves");
+	copies = args_count("copies", a->pos[1] + 7, POOL_MACHINES);
+	if (!copies)
+		return EXIT_USAGE;
+	if (t->kind != TARGET_POOLED)
+		return fail(REFUSED(UNSUPPORTED), "copies is for a volume in a pool; name one as POOL/NAME");
+	return target_open_pool(t) ?: pool_check_member(t->pool) ?:
+	       pool_find_volume(t->pool, t->name, &v) ?:
+	       pooled_set_copies(t->pool, &v, copies, confirm);
+}
+
 static int run_set(struct target *t, const struct args *a)
 {
 	struct nl_settings s = { 0 };
@@ -115,6 +141,8 @@ static int run_set(struct target *t, const struct args *a)
 	u64 replace_after = 0;
 	int ret = EXIT_OK;
 
+	if (sets_copies(a))
+		return set_copies(t, a);
 	/* Check the settings before talking to the module. */
 	for (int i = 1; i < a->nr_pos && !ret; i++) {
 		if (!strncmp(a->pos[i], "election=", 9)) {
@@ -168,14 +196,23 @@ static int run_set(struct target *t, const struct args *a)
 	return ret;
 }
 
+static const struct opt set_opts[] = {
+	{ OPT_YES, "yes", NULL, "with fewer copies: do not ask for confirmation", FOR_ALL },
+	OPT_END
+};
+
 const struct verb set_verb = {
 	.name = "set", .args = "[NAME] SETTING=VALUE...", .min = 1, .max = ARGS_MAX,
 	.summary = "change settings of a volume or of this member",
-	.on = { run_set }, .unnamed = unnamed_set,
+	.on = { run_set }, .unnamed = unnamed_set, .opts = set_opts, .by_catalog = sets_copies,
 	.help =
 	"For a pool:\n"
 	"replace-after=TIME     a copy that has not worked for this long is rebuilt on another\n"
 	"                       machine; 30min by default. 'never' switches that off\n"
+	"\n"
+	"For a volume in a pool:\n"
+	"copies=N               1 to 15. The volume stays in use, and the command waits until\n"
+	"                       it has so many. A machine that has attached it keeps its copy\n"
 	"\n"
 	"For all members:\n"
 	"io-timeout=TIME        requests that wait this long for a majority fail with an\n"

@@ -56,7 +56,7 @@ def read(request: csi.CreateVolumeRequest) -> Order:
 
 def clone(order: Order, snapshot: SnapshotId) -> None:
     wishes.size(order.capacity, tool.snapshot(snapshot).size)
-    tool.run('create', order.id, '--from', snapshot, '--copies', order.copies)
+    tool.run('create', order.id, '--from', snapshot, '--copies', order.copies, '--on', 'any')
 
 
 def scaffold(order: Order) -> SnapshotId | None:
@@ -87,7 +87,7 @@ def begin(order: Order) -> None:
     elif isinstance(order.source, SnapshotId):
         clone(order, order.source)
     else:
-        tool.run('create', order.id, '--copies', order.copies,
+        tool.run('create', order.id, '--copies', order.copies, '--on', 'any',
                  '--size', wishes.size_of_blank(order.capacity, order.filesystem))
 
 

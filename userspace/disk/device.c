@@ -125,6 +125,14 @@ int device_open_shared(struct device *dev, const char *path)
 	return EXIT_OK;
 }
 
+u32 device_sector_size(const char *path)
+{
+	struct device dev __device_close = { .fd = -1 };
+	int bytes;
+
+	return device_open_shared(&dev, path) || ioctl(dev.fd, BLKSSZGET, &bytes) ? 0 : bytes;
+}
+
 int device_open_log(struct device *dev, const char *path, bool write)
 {
 	dev->log = calloc(1, sizeof(*dev->log));

@@ -62,6 +62,9 @@ int device_open_log(struct device *dev, const char *path, bool write);
 /* Open for reading while others may use the device; prints nothing on error. */
 int device_open_shared(struct device *dev, const char *path);
 
+/* Return 0 if it is not known.  This reads nothing from the device, and prints nothing. */
+u32 device_sector_size(const char *path);
+
 /* Close @dev->log as well.  This may follow an open that has failed. */
 void device_close(struct device *dev);
 #define __device_close	__attribute__((cleanup(device_close)))

@@ -10,9 +10,11 @@
 #include "../cluster/ask.h"
 #include "../cluster/verify.h"
 #include "../disk/layout.h"
+#include "../lib/confirm.h"
 #include "../shard/down.h"
 #include "../shard/wipe.h"
 #include "choose.h"
+#include "orders.h"
 #include "pool.h"
 
 #define POOL_PATIENCE_MS 120000	/* without any progress; LVM gets as long for a command */
@@ -26,6 +28,9 @@ int pool_find_volume(struct pool *p, const char *name, struct pool_volume *v);
 /* The same for the snapshot whose volume and name are in @snap.  The first wants a finished one. */
 int snapshot_find(struct pool *p, struct pool_snapshot *snap);
 int snapshot_find_any(struct pool *p, struct pool_snapshot *snap);
+
+/* Find the machine with disks that a user calls @text. */
+int pool_find_machine(struct pool *p, const char *text, u32 *machine);
 
 /* Wait a moment, and read root and catalog again.  Return false if the catalog cannot be read. */
 bool pool_poll(struct pool *p);
@@ -52,7 +57,8 @@ void pool_tell_unfit(const struct pool *p, const struct pool_volume *v);
 int snapshot_refuse_clone(const struct pool *p, const u8 *uuid);
 
 /* volume_create.c.  @v is as for order_create() or, without a size, order_clone(), but no UUID. */
-int pooled_create(struct pool *p, struct pool_volume *v, bool wait);
+int pooled_create(struct pool *p, const struct pool_volume *v, const struct placement *where,
+		  bool wait);
 /* Follow the new record in @v until its first copies vote, or until that is not to be expected. */
 void pooled_await_copies(struct pool *p, struct pool_volume *v);
 /* Say why those copies are missing. */
@@ -61,6 +67,11 @@ void pooled_tell_missing(const struct pool *p, const struct pool_volume *v);
 /* volume_resize.c.  @v is from pool_find_volume(), and gets the new size. */
 int pooled_check_size(u64 size);
 int pooled_resize(struct pool *p, struct pool_volume *v, u64 size);
+
+/* volume_move.c.  @v is from pool_find_volume().  @confirm is asked before copies are given up. */
+int pooled_set_copies(struct pool *p, const struct pool_volume *v, u32 copies, confirm_fn *confirm);
+int pooled_move(struct pool *p, const struct pool_volume *v, u32 from, u32 to, bool dry_run);
+int pool_balance(struct pool *p, bool dry_run);
 
 /* volume_delete.c.  Check, then let the user confirm, then delete. */
 int pooled_check_deletion(const struct pool *p, const struct pool_volume *v, bool force);
@@ -91,6 +102,8 @@ void snapshots_await_freed(struct pool *p);
 /* machine.c.  A drained machine gets no copies, and loses those that it has. */
 int pool_set_drained(struct pool *p, u32 machine, bool drained);
 int pool_await_drain(struct pool *p, u32 machine);
+/* A large copy takes hours, and the catalog shows only its beginning and its end. */
+bool pool_is_copying(const struct pool *p);
 /* Refuse if the machine @id has copies.  Fence it, or the client @id, in what it has attached. */
 int pool_prepare_removal(struct pool *p, u32 id);
 /* After that, for a machine: check again, and send the @request that removes it. */

@@ -129,6 +129,15 @@ bool volume_wants(const struct pool_volume *v, u32 machine)
 	return p && p->wanted && v->state != VOLUME_DELETED;
 }
 
+u32 volume_count_wanted(const struct pool_volume *v)
+{
+	u32 nr = 0;
+
+	volume_for_each_place(p, v)
+		nr += p->wanted;
+	return nr;
+}
+
 bool volume_has_copy(const struct pool_volume *v, u32 machine)
 {
 	const struct place *place = volume_place(v, machine);

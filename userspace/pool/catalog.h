@@ -15,6 +15,7 @@
 #define POOL_MACHINES		RAFTBLK_MEMBERS_LIMIT
 #define POOL_USERS		(POOL_MACHINES + RAFTBLK_MAX_CLIENTS)
 #define POOL_ERROR		400
+#define POOL_WARN_PERCENT	70	/* of a thin pool's data or metadata */
 #define POOL_FULL_PERCENT	80	/* a thin pool gets no new copy from here on */
 
 #define REPLACE_AFTER_DEFAULT	(30 * 60 * 1000ULL)
@@ -57,12 +58,14 @@ struct thin_space {
  * @id: its node id in the root
  * @drained: it is to give all its copies away
  * @error: why it has last failed to do something, or ""
+ * @sector_size: of its disks; 0 if that is 512 bytes, or not known
  */
 struct pool_machine {
 	u32 id;
 	bool drained;
 	struct thin_space space;
 	char error[POOL_ERROR];
+	u32 sector_size;
 };
 
 /* What the volume's leader says about a copy. */
@@ -278,6 +281,7 @@ struct place *volume_place_add(struct pool_volume *v, u32 machine);
 void volume_place_remove(struct pool_volume *v, struct place *p);
 bool volume_wants(const struct pool_volume *v, u32 machine);
 
+u32 volume_count_wanted(const struct pool_volume *v);
 bool volume_has_user(const struct pool_volume *v, u32 id);
 
 /* Return false if there is no room. */

@@ -14,6 +14,11 @@ bool place_is_arriving(const struct place *p)
 	return p->wanted && (p->seen == SEEN_ABSENT || p->seen == SEEN_ARRIVING);
 }
 
+bool place_is_good(const struct sight *s, const struct place *p)
+{
+	return p->seen == SEEN_GOOD && p->own == OWN_WORKS && sight_hears(s, p->machine);
+}
+
 /* Count the copies that @machine is rebuilding, and add up their @bytes. */
 static u32 rebuilds(const struct sight *s, const struct catalog *c, u32 machine, u64 *bytes)
 {
@@ -75,9 +80,28 @@ enum unfit machine_unfit_for(const struct sight *s, const struct catalog *c, u32
 
 	if (why || stays)
 		return why;
+	if (catalog_machine(c, machine)->sector_size > v->block_size)
+		return UNFIT_SECTORS;
 	if (p ? !may_begin_again(p) : v->nr_places == ARRAY_SIZE(v->place))
 		return UNFIT_HAS_ONE;
 	return v->state == VOLUME_READY && nr >= REBUILDS_AT_ONCE ? UNFIT_BUSY : FIT;
+}
+
+bool machine_may_follow(const struct sight *s, const struct catalog *c, u32 machine,
+			const struct pool_volume *v)
+{
+	const struct pool_machine *m = catalog_machine(c, machine);
+
+	return m && sight_machine(s, machine) && !sight_hears(s, machine) && !m->drained &&
+	       m->space.bytes && space_unfit(&m->space, 0) != UNFIT_FULL &&
+	       m->sector_size <= v->block_size && !volume_place(v, machine);
+}
+
+double machine_share(const struct catalog *c, u32 machine)
+{
+	const struct pool_machine *m = catalog_machine(c, machine);
+
+	return m && m->space.bytes ? (double)catalog_promised(c, machine) / m->space.bytes : 0;
 }
 
 u32 machine_choose(const struct sight *s, const struct catalog *c, const struct pool_volume *v)
@@ -97,7 +121,7 @@ u32 machine_choose(const struct sight *s, const struct catalog *c, const struct 
 			given_up = m->id;
 			continue;
 		}
-		share = (double)catalog_promised(c, m->id) / catalog_machine(c, m->id)->space.bytes;
+		share = machine_share(c, m->id);
 		if (!best || share < least) {
 			best = m->id;
 			least = share;

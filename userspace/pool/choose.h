@@ -15,6 +15,7 @@ enum unfit {
 	UNFIT_DRAINED,
 	UNFIT_TROUBLE,		/* see enum thin_trouble */
 	UNFIT_FULL,
+	UNFIT_SECTORS,		/* they are larger than the volume's blocks */
 	UNFIT_HAS_ONE,
 	UNFIT_BUSY,		/* it is taking REBUILDS_AT_ONCE copies already */
 };
@@ -29,6 +30,13 @@ enum unfit machine_unfit(const struct sight *s, const struct catalog *c, u32 mac
 enum unfit machine_unfit_for(const struct sight *s, const struct catalog *c, u32 machine,
 			     const struct pool_volume *v);
 
+/* Is @machine away, and could take a copy of @v when it is back? */
+bool machine_may_follow(const struct sight *s, const struct catalog *c, u32 machine,
+			const struct pool_volume *v);
+
+/* The part of its room that @machine has promised; 0 if it has reported no thin pool. */
+double machine_share(const struct catalog *c, u32 machine);
+
 /* The fit machine that has promised the smallest part of its room, or 0. */
 u32 machine_choose(const struct sight *s, const struct catalog *c, const struct pool_volume *v);
 
@@ -37,5 +45,8 @@ bool volume_is_led(const struct sight *s, const struct pool_volume *v);
 
 /* Is the copy at @p about to be filled, or being filled? */
 bool place_is_arriving(const struct place *p);
+
+/* Does the copy at @p vote, work and have all data? */
+bool place_is_good(const struct sight *s, const struct place *p);
 
 #endif /* RAFTBLK_TOOL_CHOOSE_H */

@@ -37,10 +37,13 @@ static bool add(struct list *l, enum chore_kind kind, const u8 *uuid, u32 member
 
 /* ---- as a volume's leader ---- */
 
-/* Return a member that is not wanted and can be spared, or 0. */
+/*
+ * Return a member that is not wanted and can be spared, or 0.  A good one goes last, because the
+ * majority may need it until the others have gone.
+ */
 static u32 member_to_drop(const struct pool_volume *v, const struct sight_group *g)
 {
-	u32 voters = 0, good = 0;
+	u32 voters = 0, good = 0, spare = 0;
 
 	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
 		voters += seen_votes(m->seen);
@@ -49,11 +52,12 @@ static u32 member_to_drop(const struct pool_volume *v, const struct sight_group 
 	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
 		if (volume_wants(v, m->machine) || group_replaces(g, m->id))
 			continue;
-		if (!seen_votes(m->seen) ||
-		    (m->seen == SEEN_BAD ? voters > v->copies : good >= v->copies))
+		if (!seen_votes(m->seen) || (m->seen == SEEN_BAD && voters > v->copies))
 			return m->id;
+		if (!spare || m->seen != SEEN_GOOD)
+			spare = m->id;
 	}
-	return 0;
+	return good >= v->copies ? spare : 0;
 }
 
 static bool all_have_room(const struct pool_volume *v, const struct sight_group *g)
@@ -102,8 +106,7 @@ static bool others_are_good(const struct sight *s, const struct pool_volume *v)
 
 	volume_for_each_place(p, v) {
 		voters += seen_votes(p->seen);
-		good += p->machine != s->self && p->seen == SEEN_GOOD && p->own == OWN_WORKS &&
-			sight_hears(s, p->machine);
+		good += p->machine != s->self && place_is_good(s, p);
 	}
 	return 2 * good > voters;
 }

@@ -269,7 +269,11 @@ int copy_clone(struct pool *p, const struct pool_volume *v, bool *refused)
 
 static int drop_learner(struct newcomer *n, u32 id)
 {
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = id };
+	struct raftblk_change c = {
+		.kind = RAFTBLK_CHANGE_REMOVE,
+		.to = id,
+		.copies = n->p->sight->upgraded ? n->v->copies : 0,
+	};
 	int err = ask_change(n->p->nl, &n->group, &c);
 
 	return err == -ENOENT ? EXIT_OK : pooled_fail(n->p, n->v->name, err);

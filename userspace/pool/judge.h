@@ -10,8 +10,6 @@
 #include "phrases.h"
 #include "pool.h"
 
-#define POOL_WARN_PERCENT	70	/* of a thin pool's data or metadata */
-
 /**
  * struct pool_facts - a pool, as this machine knows it
  * @pool: its root and the volumes in @pool->up have their cause, see status_complete()

@@ -3,6 +3,7 @@
 #include "choose.h"
 #include "judge_internal.h"
 #include "memory.h"
+#include "spread.h"
 
 /* ---- away ---- */
 
@@ -107,6 +108,8 @@ static void judge_filling(struct judge *j, const struct pool_machine *m, bool me
 	} else {
 		state(&f, CONDITION_NEAR_LIMIT, .amount = POOL_FULL_PERCENT);
 	}
+	if (!metadata && spread_relieves(j->pool->catalog, j->pool->sight, m->id))
+		advise(&f, ADVICE_BALANCE);
 	/* Half as much again, in MiB.  The metadata begins with a hundredth of the thin pool. */
 	advise(&f, metadata ? ADVICE_EXTEND_METADATA : ADVICE_EXTEND_DATA,
 	       .amount = max_t(u64, (m->space.bytes >> 20) / (metadata ? 200 : 2), 4));

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "../../kernel/uapi/raftblk.h"
+#include "../disk/device.h"
 #include "../lib/clock.h"
 #include "../lib/random.h"
 #include "../module/volume.h"
@@ -42,6 +43,7 @@ int pool_look_at_root(struct pool *p)
 	p->root = root;
 	s->self = root->node_id;
 	s->now = now_ms();
+	s->upgraded = root->features & RAFTBLK_FEATURE_CATALOG;
 	s->knows_who_left = false;
 	s->nr_machines = 0;
 	s->nr_clients = 0;
@@ -167,6 +169,7 @@ static void look_at_copies(struct pool *p)
 		p->thin->read_at = 0;
 	s->knows_copies = !thin_refresh(p->thin, p->uuid, p->root->path);
 	s->space = p->thin->space;
+	s->sector_size = s->sector_size ?: device_sector_size(p->root->path);
 	for (u32 i = 0; i < p->thin->nr; i++)
 		look_at_copy(p, p->thin->lv[i].uuid);
 	for (s->nr_snapshots = 0; s->nr_snapshots < p->thin->nr_snapshots; s->nr_snapshots++) {

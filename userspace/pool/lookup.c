@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "../lib/error.h"
+#include "../module/node.h"
 #include "admin.h"
 #include "snapshot.h"
 #include "store.h"
@@ -37,6 +38,16 @@ int snapshot_find(struct pool *p, struct pool_snapshot *snap)
 {
 	return snapshot_find_any(p, snap) ?: snap->state == SNAPSHOT_GOOD ? EXIT_OK :
 	       fail(REFUSED(IN_PROGRESS), "%s/%s@%s is still being taken", p->name, snap->volume, snap->name);
+}
+
+int pool_find_machine(struct pool *p, const char *text, u32 *machine)
+{
+	int ret = node_find(p->root, NODE_MEMBER, text, machine);
+
+	if (ret || sight_machine(p->sight, *machine))
+		return ret;
+	return fail(REFUSED(NOT_FOUND), "%s has no machine with the node id %u; 'raftblk status %s' lists them",
+		    p->name, *machine, p->name);
 }
 
 bool pool_poll(struct pool *p)

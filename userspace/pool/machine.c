@@ -44,8 +44,7 @@ static const struct place *find_seen(const struct pool_volume *v, enum seen seen
 	return NULL;
 }
 
-/* A large copy takes hours, and the catalog shows only its beginning and its end. */
-static bool is_copying(const struct pool *p)
+bool pool_is_copying(const struct pool *p)
 {
 	catalog_for_each(r, p->catalog, RECORD_VOLUME)
 		if (r->volume.state == VOLUME_READY && find_seen(&r->volume, SEEN_ARRIVING) &&
@@ -99,7 +98,7 @@ int pool_await_drain(struct pool *p, u32 machine)
 		left = catalog_copies(p->catalog, machine);
 		if (left < before && !on_terminal(fileno(stderr)))
 			fprintf(stderr, "%u of %u copies have moved\n", all - min(all, left), all);
-		if (left < before || is_copying(p))
+		if (left < before || pool_is_copying(p))
 			moved_at = now_ms();
 	}
 	progress_end();

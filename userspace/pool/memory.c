@@ -67,14 +67,33 @@ static void watch_volume(struct memory *m, const struct pool_volume *v, u64 now)
 	}
 }
 
+/* Somebody has looked at a machine that is drained.  One that was replaced is no news either. */
+static bool is_missed(const struct catalog *c, const struct sight_machine *m)
+{
+	return m->away && !catalog_is_drained(c, m->id) &&
+	       (m->away_ms < catalog_replace_after(c) || catalog_copies(c, m->id));
+}
+
+/* Count @first, and the machines that have gone before its copies were due to be replaced. */
+static u32 gone_with(const struct sight *s, const struct catalog *c,
+		     const struct sight_machine *first)
+{
+	u32 nr = 0;
+
+	sight_for_each_machine(m, s)
+		nr += is_missed(c, m) && m->away_ms <= first->away_ms &&
+		      first->away_ms - m->away_ms <= catalog_replace_after(c);
+	return nr;
+}
+
 bool pool_in_storm(const struct sight *s, const struct catalog *c)
 {
 	u32 away = 0, all = 0;
 
-	/* Somebody has looked at a machine that is drained. */
 	sight_for_each_machine(m, s) {
 		all += !catalog_is_drained(c, m->id);
-		away += m->away && !catalog_is_drained(c, m->id);
+		if (is_missed(c, m))
+			away = max(away, gone_with(s, c, m));
 	}
 	return away > 1 && 3 * away > all;
 }

@@ -62,7 +62,7 @@ u64 memory_bad_ms(const struct memory *m, const struct sight *s, const struct po
 
 bool memory_moment_is_old(const struct memory *m, u64 moment, u64 now);
 
-/* Return true if many machines are away.  Then the network has probably failed. */
+/* Return true if many machines have gone together.  Then the network has probably failed. */
 bool pool_in_storm(const struct sight *s, const struct catalog *c);
 
 /* This @kind of chore for the volume @uuid should wait.  Each pause is longer than the last. */

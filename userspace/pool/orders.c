@@ -11,7 +11,7 @@ static int check_name(const struct catalog *c, const char *name)
 	return catalog_named(c, name) ? -EEXIST : snapshot_of_volume(c, name) ? -ENOTEMPTY : 0;
 }
 
-static int add_volume(struct catalog *c, struct pool_volume *v)
+static int add_volume(struct catalog *c, const struct sight *s, struct pool_volume *v)
 {
 	struct record *r = catalog_add(c, RECORD_VOLUME);
 
@@ -19,7 +19,9 @@ static int add_volume(struct catalog *c, struct pool_volume *v)
 		return -ENOSPC;
 	v->state = VOLUME_NEW;
 	v->wanted_size = v->size;
-	v->founder = v->place[0].machine;
+	volume_for_each_place(p, v)
+		if (!v->founder && sight_hears(s, p->machine))
+			v->founder = p->machine;
 	r->volume = *v;
 	return 0;
 }
@@ -33,24 +35,50 @@ static bool has_other_user(const struct pool_volume *v, const u32 *fenced, u32 n
 	return rest.nr_users;
 }
 
-int order_create(struct catalog *c, const struct sight *s, const struct pool_volume *wish)
+/* The machine that has gone last is the most likely to come back. */
+static u32 choose_away(const struct catalog *c, const struct sight *s, const struct pool_volume *v)
+{
+	const struct sight_machine *best = NULL;
+
+	sight_for_each_machine(m, s)
+		if (machine_may_follow(s, c, m->id, v) && (!best || m->away_ms < best->away_ms))
+			best = m;
+	return best ? best->id : 0;
+}
+
+int volume_choose_places(const struct catalog *c, const struct sight *s, struct pool_volume *v,
+			 const struct placement *where)
+{
+	u32 present = 0;
+
+	for (const u32 *id = where->named; id < where->named + where->nr_named; id++) {
+		if (machine_unfit_for(s, c, *id, v) && !machine_may_follow(s, c, *id, v))
+			return -ENXIO;
+		volume_place_add(v, *id)->wanted = true;
+	}
+	while (v->nr_places < v->copies) {
+		u32 machine = where->preferred;
+
+		if (machine_unfit_for(s, c, machine, v))
+			machine = machine_choose(s, c, v) ?: choose_away(c, s, v);
+		if (!machine)
+			return -EHOSTDOWN;
+		volume_place_add(v, machine)->wanted = true;
+	}
+	volume_for_each_place(p, v)
+		present += sight_hears(s, p->machine);
+	return 2 * present > v->copies ? 0 : -EHOSTDOWN;
+}
+
+int order_create(struct catalog *c, const struct sight *s, const struct pool_volume *wish,
+		 const struct placement *where)
 {
 	struct pool_volume v = *wish;
-	int err = check_name(c, v.name);
 
 	if (catalog_volume(c, v.uuid))
 		return 0;
-	if (err)
-		return err;
-	while (v.nr_places < v.copies) {
-		u32 machine = machine_unfit_for(s, c, s->self, &v) ? machine_choose(s, c, &v) :
-								     s->self;
-
-		if (!machine)
-			return -EHOSTDOWN;
-		volume_place_add(&v, machine)->wanted = true;
-	}
-	return add_volume(c, &v);
+	return check_name(c, v.name) ?: volume_choose_places(c, s, &v, where) ?:
+	       add_volume(c, s, &v);
 }
 
 /* ---- from a snapshot ---- */
@@ -70,43 +98,55 @@ u32 snapshot_cloners(const struct catalog *c, const struct sight *s,
 	return nr;
 }
 
-/* This machine comes first, and those that are drained last. */
-static u32 rank_of(const struct catalog *c, const struct sight *s, u32 machine)
+/* Return the next founder of @v, or 0.  Drained machines come last. */
+static u32 choose_cloner(const struct catalog *c, const struct sight *s,
+			 const struct pool_volume *v, u32 preferred)
 {
-	return catalog_machine(c, machine)->drained ? 2 : machine != s->self;
+	const struct pool_snapshot *snap = catalog_snapshot(c, v->from);
+	u32 best = 0, drained = 0;
+
+	snapshot_for_each_taker(t, snap) {
+		if (!may_clone(c, s, t) || volume_place(v, t->machine))
+			continue;
+		if (catalog_is_drained(c, t->machine))
+			drained = drained ?: t->machine;
+		else if (t->machine == preferred)
+			return preferred;
+		else if (!best || machine_share(c, t->machine) < machine_share(c, best))
+			best = t->machine;
+	}
+	return best ?: drained;
 }
 
 /* The machines without the snapshot get their copies later, as after a loss. */
-static int add_clone(struct catalog *c, const struct sight *s, struct pool_volume *v)
+static int add_clone(struct catalog *c, const struct sight *s, struct pool_volume *v, u32 preferred)
 {
 	const struct pool_snapshot *snap = catalog_snapshot(c, v->from);
+	u32 machine;
 
 	if (!snap || snap->state != SNAPSHOT_GOOD)
 		return -ENODATA;
-	for (u32 rank = 0; rank < 3; rank++) {
-		snapshot_for_each_taker(t, snap) {
-			if (v->nr_cloners == v->copies || !may_clone(c, s, t) ||
-			    rank_of(c, s, t->machine) != rank)
-				continue;
-			v->cloner[v->nr_cloners++] = t->machine;
-			v->place[v->nr_places++] = (struct place){
-				.machine = t->machine, .wanted = true, .founds = true,
-			};
-		}
+	while (v->nr_cloners < v->copies && (machine = choose_cloner(c, s, v, preferred))) {
+		v->cloner[v->nr_cloners++] = machine;
+		v->place[v->nr_places++] = (struct place){
+			.machine = machine, .wanted = true, .founds = true,
+		};
 	}
 	v->size = snap->size;
 	v->log_bytes = snap->log_bytes;
 	v->block_size = snap->block_size;
 	v->extent = snap->extent;
 	v->large = snap->large;
-	return v->nr_cloners ? add_volume(c, v) : -EHOSTDOWN;
+	return v->nr_cloners ? add_volume(c, s, v) : -EHOSTDOWN;
 }
 
-int order_clone(struct catalog *c, const struct sight *s, const struct pool_volume *wish)
+int order_clone(struct catalog *c, const struct sight *s, const struct pool_volume *wish,
+		const struct placement *where)
 {
 	struct pool_volume v = *wish;
 
-	return catalog_volume(c, v.uuid) ? 0 : check_name(c, v.name) ?: add_clone(c, s, &v);
+	return catalog_volume(c, v.uuid) ? 0 :
+	       check_name(c, v.name) ?: add_clone(c, s, &v, where->preferred);
 }
 
 int order_drafted(struct catalog *c, const u8 *uuid, u32 machine)
@@ -172,12 +212,12 @@ int order_rollback(struct catalog *c, const struct sight *s, const struct rollba
 	memcpy(v.user, old->user, sizeof(v.user));
 	v.nr_users = old->nr_users;
 	v.copies = old->copies;
-	return add_clone(c, s, &v);
+	return add_clone(c, s, &v, s->self);
 }
 
 /* ---- the others ---- */
 
-static int check_ready(const struct pool_volume *v)
+int volume_check_ready(const struct pool_volume *v)
 {
 	if (!v || v->state == VOLUME_DELETED)
 		return -ENOENT;
@@ -187,7 +227,7 @@ static int check_ready(const struct pool_volume *v)
 int order_attach(struct catalog *c, const u8 *uuid, u32 user)
 {
 	struct pool_volume *v = catalog_volume(c, uuid);
-	int err = check_ready(v);
+	int err = volume_check_ready(v);
 
 	if (err)
 		return err;
@@ -199,7 +239,7 @@ int order_attach(struct catalog *c, const u8 *uuid, u32 user)
 int order_resize(struct catalog *c, const u8 *uuid, u64 size)
 {
 	struct pool_volume *v = catalog_volume(c, uuid);
-	int err = check_ready(v);
+	int err = volume_check_ready(v);
 
 	if (err || size == v->wanted_size)
 		return err;

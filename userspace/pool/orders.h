@@ -9,18 +9,39 @@
 
 #include "sight.h"
 
-/*
- * @wish has name, uuid, copies, and the fields for its layout.  This machine is preferred.
- * -EEXIST: the name is taken; -EHOSTDOWN: too few machines are fit; -ENOSPC: the catalog is full;
- * -ENOTEMPTY: an earlier volume of that name has left snapshots
+/**
+ * struct placement - where the copies of a new volume should be
+ * @preferred: this machine gets one if it is fit; 0: none is preferred
+ * @named: each of these has to get one.  Not for a clone
  */
-int order_create(struct catalog *c, const struct sight *s, const struct pool_volume *wish);
+struct placement {
+	u32 preferred;
+	u32 nr_named;
+	u32 named[POOL_MACHINES];
+};
+
+/*
+ * Give the new volume @v its places, and change no record.  If too few machines are fit, a minority
+ * goes to machines that are away.  -EHOSTDOWN: there are too few even so; -ENXIO: a named machine
+ * is unfit
+ */
+int volume_choose_places(const struct catalog *c, const struct sight *s, struct pool_volume *v,
+			 const struct placement *where);
+
+/*
+ * @wish has name, uuid, copies, and the fields for its layout.  Errors as above, and -EEXIST: the
+ * name is taken; -ENOSPC: the catalog is full; -ENOTEMPTY: an earlier volume of that name has left
+ * snapshots
+ */
+int order_create(struct catalog *c, const struct sight *s, const struct pool_volume *wish,
+		 const struct placement *where);
 
 /*
  * The same from a snapshot.  @wish has name, uuid, copies and from.  -ENODATA: there is no such
  * snapshot; -EHOSTDOWN: no machine that has it is fit
  */
-int order_clone(struct catalog *c, const struct sight *s, const struct pool_volume *wish);
+int order_clone(struct catalog *c, const struct sight *s, const struct pool_volume *wish,
+		const struct placement *where);
 
 /**
  * struct rollback - a clone takes the place of a volume
@@ -62,7 +83,10 @@ int order_drafted(struct catalog *c, const u8 *uuid, u32 machine);
 u32 snapshot_cloners(const struct catalog *c, const struct sight *s,
 		     const struct pool_snapshot *snap);
 
-/* -ENOENT: it is deleted; -EAGAIN: it is not ready; -ENOSPC: it has too many users */
+/* -ENOENT: it is deleted, or NULL; -EAGAIN: it is not ready */
+int volume_check_ready(const struct pool_volume *v);
+
+/* -ENOENT, -EAGAIN: as above; -ENOSPC: it has too many users */
 int order_attach(struct catalog *c, const u8 *uuid, u32 user);
 
 /* -ENOENT, -EAGAIN: as above; -ERANGE: it would shrink; -EFBIG: see volume_limit() */

@@ -108,6 +108,7 @@
 	X(AWAIT_TEND, "if this lasts, see 'systemctl status raftblk-tend@{pool}' on {hosts}") \
 	X(READ_JOURNAL, "see 'journalctl -u raftblk-tend@{pool}' there") \
 	/* thin pools */ \
+	X(BALANCE, "'raftblk balance {pool}' moves copies to machines that have room") \
 	X(EXTEND_DATA, "run 'lvextend --size +{amount}M {vg}/{thin}' on {hosts}, after 'vgextend' " \
 	  "if the volume group has no room; 'fstrim' in the volumes may free space too") \
 	X(EXTEND_METADATA, "run 'lvextend --poolmetadatasize +{amount}M {vg}/{thin}' on {hosts}, " \

@@ -117,6 +117,7 @@ static void code_machine(struct codec *c, struct pool_machine *m)
 	code_u8(c, &m->space.trouble, THIN_FAILING);
 	code_le64(c, &m->space.bytes);
 	code_text(c, m->error, POOL_ERROR);
+	code_le32(c, &m->sector_size);
 	m->drained = drained;
 	c->invalid |= !m->id;
 }

@@ -122,6 +122,14 @@ static void describe(struct pool_volume *v, const struct find *f)
 	memcpy(v->uuid, s->uuid, sizeof(v->uuid));
 }
 
+u32 rescue_copies(const struct pool *p, const struct raftblk_super *s,
+		  const struct raftblk_config *members)
+{
+	const struct pool_volume *v = catalog_volume(p->catalog, s->uuid);
+
+	return v ? v->copies : max_t(u32, s->copies, raftblk_config_data_voters(members));
+}
+
 static void add_voter(struct pool_volume *v, u32 machine)
 {
 	struct place *place = volume_place_add(v, machine);
@@ -195,6 +203,7 @@ int rescue_record(struct pool *p, const struct find *f, const struct raftblk_con
 	struct pool_volume v;
 
 	describe(&v, f);
+	v.copies = rescue_copies(p, &f->super, members);
 	for (u32 i = 0; i < members->nr && v.nr_places < v.copies; i++)
 		if (raftblk_member_votes(&members->member[i]))
 			add_voter(&v, members->member[i].machine);
@@ -231,6 +240,7 @@ static int give_identity(struct change *c, const struct device *dev, struct find
 	u8 uuid[16];
 	u64 epoch;
 
+	s->copies = rescue_copies(c->p, s, &f->config);
 	describe(&c->old, f);
 	memcpy(c->old.uuid, c->lv->uuid, sizeof(uuid));
 	memcpy(uuid, s->uuid, sizeof(uuid));
@@ -272,6 +282,7 @@ static int carry_attachment(struct change *c)
 		return EXIT_OK;
 	memcpy(attached.uuid, c->new.uuid, sizeof(attached.uuid));
 	attached.size = c->new.size;
+	attached.remote = false;
 	volume_user_add(&c->new, c->p->self);
 	return devices_add(c->p, &attached);
 }

@@ -56,4 +56,8 @@ int rescue_root_begin(const struct lv *root, const struct device *dev, struct fi
  */
 int rescue_root_finish(struct pool *p, bool force, u32 *left);
 
+/* rescue.c.  How many copies should the volume have?  'set copies' changes no superblock. */
+u32 rescue_copies(const struct pool *p, const struct raftblk_super *s,
+		  const struct raftblk_config *members);
+
 #endif /* RAFTBLK_TOOL_POOL_RESCUE_H */

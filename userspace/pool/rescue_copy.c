@@ -192,6 +192,7 @@ static int treat(struct patient *c)
 {
 	struct pool *p = c->p;
 	bool mended = false;
+	u32 copies;
 	int ret;
 
 	c->name = c->q->name ?: c->f->super.name;
@@ -209,11 +210,12 @@ static int treat(struct patient *c)
 		ret = decide(c, &mended);
 	if (ret || mended || c->q->dry_run)
 		return ret;
+	copies = rescue_copies(p, &c->f->super, &c->f->config);
 	ret = rescue_copy(p, c->lv, c->name);
 	if (!ret)
 		printf("volume '%s/%s' goes on with this machine's copy%s.\nCheck its filesystem before "
 		       "you mount it, for example with 'fsck -f'.\n", p->name, c->name,
-		       c->f->super.copies > 1 ? ", and gets the others by itself" : "");
+		       copies > 1 ? ", and gets the others by itself" : "");
 	return ret;
 }
 

@@ -39,7 +39,7 @@ static int read_blocks(struct pool *p, int fd)
 {
 	p->blocks->pool = p->uuid;
 	p->blocks->shared = p->sight->nr_machines > 1;
-	p->blocks->upgraded = p->root->features & RAFTBLK_FEATURE_CATALOG;
+	p->blocks->upgraded = p->sight->upgraded;
 	p->blocks->catalog = p->catalog;
 	return blocks_read(p->blocks, fd);
 }

@@ -48,6 +48,16 @@ static int ask_group(struct pool *p, const struct pool_volume *v, struct raftblk
 	return pooled_fail(p, v->name, err);
 }
 
+/* The leader checks again that enough voters stay.  Its superblock may have an old number. */
+static int drop_member(struct pool *p, const struct pool_volume *v, u32 id)
+{
+	return ask_group(p, v, &(struct raftblk_change){
+		.kind = RAFTBLK_CHANGE_REMOVE,
+		.to = id,
+		.copies = p->sight->upgraded ? v->copies : 0,
+	});
+}
+
 static int free_snapshot(struct pool *p, const u8 *uuid)
 {
 	const struct lv *lv = thin_find_snapshot(p->thin, uuid);
@@ -64,6 +74,8 @@ static int free_copy(struct pool *p, const u8 *uuid, const struct pool_volume *v
 {
 	if (v && v->state == VOLUME_DELETED)
 		return copy_free(p, uuid, true, "its volume is deleted");
+	/* Report the room together with the move, or 'balance' would move another copy. */
+	p->thin->read_at = 0;
 	return copy_free(p, uuid, false, sight_copy(p->sight, uuid)->state == COPY_LEFT ?
 			 "its group has said that it has left" :
 			 "it has no superblock and no data, and does not vote");
@@ -92,8 +104,7 @@ static int do_chore(struct pool *p, const struct chore *chore, const struct pool
 	case CHORE_FOLLOW:
 		return devices_end(p, chore->uuid, volume_heir(p->catalog, v, p->self));
 	case CHORE_DROP:
-		return ask_group(p, v, &(struct raftblk_change){ .kind = RAFTBLK_CHANGE_REMOVE,
-								 .to = chore->member });
+		return drop_member(p, v, chore->member);
 	case CHORE_FREE:
 		return free_copy(p, chore->uuid, v);
 	case CHORE_FREE_IF_LEFT:

@@ -10,6 +10,7 @@
 #include "../module/volume.h"
 #include "admin.h"
 #include "devices.h"
+#include "move.h"
 #include "orders.h"
 #include "store.h"
 
@@ -17,9 +18,12 @@
 
 static int enter_user(struct pool *p, void *arg)
 {
-	const struct pool_volume *v = arg;
+	struct nl_borrowed *attached = arg;
+	const struct pool_volume *v = catalog_volume(p->catalog, attached->uuid);
 
-	return pool_refused(p, v->name, order_attach(p->catalog, v->uuid, p->self));
+	/* From this change on, no command moves this machine's copy.  But one may have begun to. */
+	attached->remote = v && copy_may_leave(p->sight, v, p->self);
+	return pool_refused(p, attached->name, order_attach(p->catalog, attached->uuid, p->self));
 }
 
 /* A deleted volume of the same name may still have its device here. */
@@ -58,9 +62,13 @@ int pooled_attach(struct pool *p, const char *volume)
 	attached.size = v.size;
 	attached.block_size = v.block_size;
 	pool_lock(p, POOL_LOCK_FOREVER);
-	ret = pool_look_at_volumes(p) ?: check_name(p, &v) ?: store_change(p, enter_user, &v) ?:
-	      devices_add(p, &attached) ?: devices_up(p, v.uuid);
+	ret = pool_look_at_volumes(p) ?: check_name(p, &v) ?:
+	      store_change(p, enter_user, &attached) ?: devices_add(p, &attached) ?:
+	      devices_up(p, v.uuid);
 	pool_unlock(p);
+	if (!ret && attached.remote && !pool_device_up(p, v.uuid))
+		fputs("This machine's copy may be about to move, so the device does without it, and can have no "
+		      "service. If the copy stays, detach the volume and attach it again.\n", stderr);
 	return ret;
 }
 

@@ -12,6 +12,16 @@
 #include "orders.h"
 #include "store.h"
 
+#define ATTEMPTS	3
+#define STRANDED_MS	15000	/* a shorter break of the network ends no attempt */
+
+/* @v: the record of the present attempt */
+struct creation {
+	const struct pool_volume *request;
+	const struct placement *where;
+	struct pool_volume v;
+};
+
 static int refuse_few(const struct pool *p, const struct pool_volume *v)
 {
 	u32 nr = p->sight->nr_machines;
@@ -25,16 +35,27 @@ static int refuse_few(const struct pool *p, const struct pool_volume *v)
 	return EXIT_ERROR;
 }
 
+static int refuse_named(const struct pool *p, const struct creation *c)
+{
+	fail(REFUSED(NO_ROOM), "%s/%s cannot get a copy on each machine that --on names:", p->name, c->v.name);
+	for (const u32 *id = c->where->named; id < c->where->named + c->where->nr_named; id++)
+		pool_tell_why(p, *id, machine_unfit_for(p->sight, p->catalog, *id, &c->v));
+	return EXIT_ERROR;
+}
+
 /* A clone has no size yet. */
 static int enter_volume(struct pool *p, void *arg)
 {
-	struct pool_volume *v = arg;
+	struct creation *c = arg;
+	struct pool_volume *v = &c->v;
 	int err;
 
 	/* An earlier try may have been stored, deleted and freed.  Its UUID must not come back. */
 	if (!catalog_volume(p->catalog, v->uuid))
 		random_uuid(v->uuid);
-	err = (v->size ? order_create : order_clone)(p->catalog, p->sight, v);
+	err = (v->size ? order_create : order_clone)(p->catalog, p->sight, v, c->where);
+	if (err == -ENXIO)
+		return refuse_named(p, c);
 	if (!v->size && (err == -ENODATA || err == -EHOSTDOWN))
 		return snapshot_refuse_clone(p, v->from);
 	if (err == -EEXIST)
@@ -66,8 +87,39 @@ static u32 first_copies(const struct pool_volume *v)
 	return v->nr_cloners ?: v->copies;
 }
 
+/* Count the first copies that cannot be made now, because their machines are away. */
+static u32 count_postponed(const struct pool *p, const struct pool_volume *v)
+{
+	u32 nr = 0;
+
+	volume_for_each_place(place, v)
+		nr += place->wanted && place->seen != SEEN_GOOD &&
+		      !sight_hears(p->sight, place->machine);
+	return nr;
+}
+
+/* The machine that has failed or gone is unfit now.  Could the others make the volume? */
+static bool has_other_machines(const struct pool *p, const struct creation *c)
+{
+	struct pool_volume next = *c->request;
+
+	return next.size && (is_refused(&c->v) || count_postponed(p, &c->v)) &&
+	       !volume_choose_places(p->catalog, p->sight, &next, c->where);
+}
+
+/* Do machines that have gone since the record was stored keep a blank volume from getting ready? */
+static bool is_stranded(const struct pool *p, const struct pool_volume *v)
+{
+	if (volume_is_clone(v))
+		return false;
+	return 2 * count_postponed(p, v) >= v->copies ||
+	       (v->state == VOLUME_NEW && v->founder && !sight_hears(p->sight, v->founder));
+}
+
 void pooled_await_copies(struct pool *p, struct pool_volume *v)
 {
+	u64 viable_at = now_ms();
+
 	for (u64 moved_at = now_ms(); now_ms() < moved_at + POOL_PATIENCE_MS;) {
 		const struct pool_volume *now = pool_poll_volume(p, v);
 
@@ -78,8 +130,13 @@ void pooled_await_copies(struct pool *p, struct pool_volume *v)
 		else
 			v->state = VOLUME_DELETED;
 		progress_show("making copies", count_good(v), first_copies(v), false);
+		if (!is_stranded(p, v))
+			viable_at = now_ms();
 		if (v->state == VOLUME_DELETED || is_refused(v) ||
-		    (v->state == VOLUME_READY && count_good(v) >= first_copies(v)))
+		    now_ms() >= viable_at + STRANDED_MS)
+			break;
+		if (v->state == VOLUME_READY &&
+		    count_good(v) + count_postponed(p, v) >= first_copies(v))
 			break;
 	}
 	progress_end();
@@ -122,16 +179,17 @@ static void tell_ready(const struct pool *p, const struct pool_volume *v)
 	}
 }
 
-static int finish_create(struct pool *p, struct pool_volume *v)
+/* After a success, @v is ready, or was given up. */
+static int await_or_give_up(struct pool *p, struct pool_volume *v)
 {
-	int ret;
-
 	pooled_await_copies(p, v);
 	if (v->state == VOLUME_DELETED)
 		return fail(EXIT_ERROR, "%s/%s was deleted while it was being made", p->name, v->name);
-	ret = v->state == VOLUME_READY ? EXIT_OK : store_change(p, enter_giving_up, v);
-	if (ret)
-		return ret;
+	return v->state == VOLUME_READY ? EXIT_OK : store_change(p, enter_giving_up, v);
+}
+
+static int finish_create(struct pool *p, const struct pool_volume *v)
+{
 	if (v->state != VOLUME_READY) {
 		fail(0, "%s/%s could not be made, and is deleted again:", p->name, v->name);
 		pooled_tell_missing(p, v);
@@ -142,12 +200,23 @@ static int finish_create(struct pool *p, struct pool_volume *v)
 	return EXIT_OK;
 }
 
-int pooled_create(struct pool *p, struct pool_volume *v, bool wait)
+/* Each attempt is a volume of its own, so that no volume ever has a second founder. */
+int pooled_create(struct pool *p, const struct pool_volume *v, const struct placement *where,
+		  bool wait)
 {
-	int ret;
-
 	if (!v->size && p->sight->nr_machines < v->copies)
 		return refuse_few(p, v);
-	ret = store_change(p, enter_volume, v);
-	return ret || !wait ? ret : finish_create(p, v);
+	for (u32 attempt = 1;; attempt++) {
+		struct creation c = { v, where, *v };
+		int ret = store_change(p, enter_volume, &c);
+
+		if (!ret && wait)
+			ret = await_or_give_up(p, &c.v);
+		if (ret || !wait)
+			return ret;
+		if (c.v.state == VOLUME_READY || attempt == ATTEMPTS || !has_other_machines(p, &c))
+			return finish_create(p, &c.v);
+		fprintf(stderr, "%s/%s begins again on other machines:\n", p->name, v->name);
+		pooled_tell_missing(p, &c.v);
+	}
 }

@@ -13,7 +13,7 @@ from tree import Broken, find, output
 EXIT_USAGE = 2
 KINDS = {dict: 'object', list: 'array', str: 'string', bool: 'boolean', int: 'integer',
          float: 'number', type(None): 'null'}
-EXAMPLES = {'TIME': '30s', 'SIZE': '10M'}
+EXAMPLES = {'TIME': '30s', 'SIZE': '10M', 'N': '3'}
 
 
 def choices(text: str) -> list[str]:

@@ -103,6 +103,7 @@ int main(int argc, char **argv)
 	test_is_up();
 	test_news();
 	test_backup_rules();
+	test_placement();
 	test_plan();
 	test_report();
 	test_version();

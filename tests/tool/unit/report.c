@@ -195,6 +195,12 @@ static void test_away(void)
 
 static void test_moving(void)
 {
+	begin(4);
+	machine(1)->space.data = 85;
+	says("another machine has room", "tank DEGRADED: ", "'raftblk balance tank' moves");
+	volume_user_add(db, 1);
+	says("but the copy has to stay", "tank DEGRADED: ", "!raftblk balance");
+
 	struct place *next;
 
 	begin(3);

@@ -67,6 +67,9 @@ int run_warden(const char *ms, char *const argv[]);
 /* news.c */
 void test_news(void);
 
+/* placement.c */
+void test_placement(void);
+
 /* plan.c */
 void test_plan(void);
 

@@ -9,7 +9,7 @@ from rblab.release import Release, releases
 
 import _pool
 from _chain import Chain
-from _common import each, expect
+from _common import each, expect, refused
 from _pool import POOL, attach
 from _pool_rescue import cut_power, start
 from _release import all_ok
@@ -113,6 +113,9 @@ def run(lab):
     pool.snapshot(n3, 'mixed')
     said = n2.raftblk('upgrade', POOL, check=False, timeout=300)
     expect(f'exit code of an early upgrade, which says {said.err!r}', said.rc, 1)
+    refused(n2, f'set {DB} copies=2 --yes', f"'raftblk upgrade {POOL}'")
+    refused(n2, f'balance {POOL}', f"'raftblk upgrade {POOL}'")
+    _pool.create(n2, 'named', *_pool.SMALL, '--on', 'n3')
     pool.restart(n3)
     pool.write_on(n2)
     pool.restart(n1)
@@ -121,6 +124,7 @@ def run(lab):
     lab.say(n3.raftblk('upgrade', POOL, timeout=300).out)
     lab.wait(lambda: all(FEATURE in has for has in features(lab)), 120, FEATURE, every=2)
     all_ok(lab, POOL)
+    n1.raftblk('set', f'{POOL}/named', 'copies=1', '--yes', timeout=300)
     pool.goes_on()
     pool.back_up(n1)
     pool.snapshot(n2, 'new')

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Where a pool puts copies, in the cases that the manual promises.  tests/tend has the races. */
+#include <stdio.h>
+
+#include "../../../userspace/pool/memory.h"
+#include "../../../userspace/pool/move.h"
+#include "../../../userspace/pool/orders.h"
+#include "../../../userspace/pool/rescue.h"
+#include "../../../userspace/pool/spread.h"
+#include "unit.h"
+
+#define GIB	(1ULL << 30)
+#define HOUR	3600000
+
+static struct catalog c;
+static struct sight s;
+static struct spread_plan plan;
+
+/* The thin pools differ a little, as real ones do. */
+static void add_machine(void)
+{
+	u32 id = s.nr_machines + 1;
+
+	s.machine[s.nr_machines++] = (struct sight_machine){ .id = id };
+	catalog_add(&c, RECORD_MACHINE)->machine = (struct pool_machine){
+		.id = id, .space.bytes = (100 + id) * GIB
+	};
+}
+
+static void begin(u32 machines)
+{
+	c.nr = 0;
+	s = (struct sight){ .self = 1, .upgraded = true };
+	while (s.nr_machines < machines)
+		add_machine();
+}
+
+static void goes_away(u32 id, u64 ms)
+{
+	s.machine[id - 1] = (struct sight_machine){ id, true, ms };
+}
+
+/* Return the volume with all its copies good, or NULL if it is refused. */
+static struct pool_volume *create(u32 copies, struct placement where)
+{
+	struct pool_volume *v, request = {
+		.uuid = { c.nr }, .copies = copies, .block_size = 512, .size = 30 * GIB
+	};
+
+	sprintf(request.name, "v%u", c.nr);
+	if (order_create(&c, &s, &request, &where))
+		return NULL;
+	v = catalog_volume(&c, request.uuid);
+	v->state = VOLUME_READY;
+	volume_for_each_place(p, v) {
+		p->seen = SEEN_GOOD;
+		p->own = OWN_WORKS;
+	}
+	return v;
+}
+
+#define ANY		((struct placement){ 0 })
+#define ON(...) \
+	((struct placement){ 0, ARRAY_SIZE(((u32[]){ __VA_ARGS__ })), { __VA_ARGS__ } })
+
+/* Between the machines with the most and the fewest copies */
+static u32 gap(void)
+{
+	u32 most = 0, least = ~0U;
+
+	sight_for_each_machine(m, &s) {
+		most = max(most, catalog_copies(&c, m->id));
+		least = min(least, catalog_copies(&c, m->id));
+	}
+	return most - least;
+}
+
+static u32 balance(void)
+{
+	spread_plan(&c, &s, &plan);
+	c = plan.after;
+	return plan.nr_moves;
+}
+
+static void test_create(void)
+{
+	begin(3);
+	goes_away(1, HOUR);
+	check(create(3, ON(1))->founder != 1, "a majority makes a volume, and has its founder");
+	check(!create(2, ON(1)) && !create(4, ANY), "but not half, and not too few machines");
+	order_drain(&c, 1, true);
+	check(!create(3, ANY), "a drained machine is not waited for");
+	begin(4);
+	goes_away(1, HOUR);
+	check(!volume_wants(create(3, ANY), 1), "a machine that answers comes before one that is away");
+	catalog_machine(&c, 2)->sector_size = 4096;
+	check(!volume_wants(create(2, (struct placement){ .preferred = 2 }), 2) &&
+	      !create(2, ON(2)), "a machine with larger sectors is not chosen");
+}
+
+static void test_storm(void)
+{
+	begin(5);
+	create(3, ON(1, 2, 5));
+	goes_away(4, HOUR);
+	goes_away(5, HOUR);
+	check(!pool_in_storm(&s, &c), "a machine that was replaced does not count for a storm");
+	create(3, ON(1, 2, 4));
+	check(pool_in_storm(&s, &c), "two that went together are a storm, however long ago");
+	goes_away(5, 1000);
+	check(!pool_in_storm(&s, &c), "two that went one long after the other are none");
+}
+
+static void test_fewer(void)
+{
+	struct raftblk_config three = { .nr = 3 };
+	struct raftblk_super old = { .copies = 1 };
+	struct pool pool = { .catalog = &c };
+	struct pool_volume *v;
+
+	begin(5);
+	v = create(5, ANY);
+	for (u32 id = 1; id <= 3; id++)
+		goes_away(id, HOUR);
+	check(order_copies(&c, &s, v, 2).kind == OBSTACLE_BAD_COPY, "a minority gives up no copies");
+	s.machine[2].away = false;
+	check(order_copies(&c, &s, v, 4).kind == OBSTACLE_BAD_COPY && volume_count_wanted(v) == 5,
+	      "no bad copy may stay, and a refusal changes nothing");
+	volume_user_add(v, 1);
+	volume_user_add(v, 3);
+	check(order_copies(&c, &s, v, 2).kind == OBSTACLE_ATTACHED, "a standby that is off keeps its copy");
+	order_drain(&c, 1, true);
+	check(!order_copies(&c, &s, v, 2).kind && volume_wants(v, 3) && volume_wants(v, 5),
+	      "unless it is drained.  Bad copies go first, then the fullest that is not attached");
+	for (u32 i = 0; i < three.nr; i++)
+		three.member[i].flags = RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW;
+	check(rescue_copies(&pool, &old, &three) == 3, "a rescue without a record counts the voters");
+	old.uuid[0] = v->uuid[0];
+	check(rescue_copies(&pool, &old, &three) == 2, "with a record, it takes that number");
+}
+
+static void test_spread(void)
+{
+	begin(5);
+	for (u32 i = 0; i < 12; i++)
+		create(3, ANY);
+	check(gap() <= 1 && !balance(), "twelve claims are even on five machines");
+	add_machine();
+	check(balance() == 6 && !gap(), "a sixth gets its share with the fewest moves");
+	check(!balance() && !plan.nr_held, "a second run moves nothing");
+
+	begin(2);
+	for (u32 i = 0; i < 4; i++)
+		volume_user_add(create(1, ON(1)), 1);
+	check(!balance() && plan.nr_held == 4, "attached copies stay, and are named");
+
+	begin(2);
+	for (u32 i = 0; i < 6; i++)
+		create(1, ON(1 + i % 2))->used = i % 2 ? 0 : 28 * GIB;
+	catalog_machine(&c, 1)->space.data = 83;
+	catalog_machine(&c, 2)->space.data = 50;
+	check(!spread_relieves(&c, &s, 1) && !balance(), "no move fills another thin pool");
+	catalog_machine(&c, 2)->space.data = 0;
+	check(spread_relieves(&c, &s, 1) && balance() && catalog_machine(&c, 1)->space.data < 70 &&
+	      !balance(), "a full thin pool gives data away, although the promises are even");
+}
+
+void test_placement(void)
+{
+	test_create();
+	test_storm();
+	test_fewer();
+	test_spread();
+}
