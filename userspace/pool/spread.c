@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * First, thin pools above POOL_WARN_PERCENT give data away.  Then the machines even out what they
- * have promised, because empty volumes fill later.  No move takes a thin pool to that limit, so the
- * second rule never undoes the first.
+ * First, a thin pool above POOL_FULL_PERCENT or POOL_WARN_PERCENT gives data to one that stays
+ * below that limit.  Then the machines even out what they have promised, because empty volumes fill
+ * later.  That takes no thin pool to either limit, so the second rule never undoes the first.
  */
 #include <string.h>
 
@@ -68,13 +68,14 @@ static struct candidate weigh(const struct pool_volume *v, struct load *from, st
 {
 	struct candidate move = { .v = v, .from = from, .to = to };
 	double margin = promise_of(v) * GAP_COPIES / 2;
+	double source = percent(from, from->used), target = percent(to, to->used + v->used);
+	double limit = source >= POOL_FULL_PERCENT ? POOL_FULL_PERCENT : POOL_WARN_PERCENT;
 
-	if (percent(to, to->used + v->used) >= POOL_WARN_PERCENT)
-		return move;
-	if (percent(from, from->used) >= POOL_WARN_PERCENT && percent(from, v->used) >= 1)
+	if (source >= limit && target < limit && percent(from, v->used) >= 1)
 		move.relief = percent(from, from->used + v->used) - percent(to, to->used);
-	move.gain = promise_of(v) *
-		    (percent(from, from->promised - margin) - percent(to, to->promised + margin));
+	if (target < POOL_WARN_PERCENT)
+		move.gain = promise_of(v) * (percent(from, from->promised - margin) -
+					     percent(to, to->promised + margin));
 	return move;
 }
 

@@ -158,8 +158,10 @@ static void test_spread(void)
 	for (u32 i = 0; i < 6; i++)
 		create(1, ON(1 + i % 2))->used = i % 2 ? 0 : 28 * GIB;
 	catalog_machine(&c, 1)->space.data = 83;
-	catalog_machine(&c, 2)->space.data = 50;
+	catalog_machine(&c, 2)->space.data = 53;
 	check(!spread_relieves(&c, &s, 1) && !balance(), "no move fills another thin pool");
+	catalog_machine(&c, 2)->space.data = 48;
+	check(spread_relieves(&c, &s, 1), "but a warning there is better than a full one here");
 	catalog_machine(&c, 2)->space.data = 0;
 	check(spread_relieves(&c, &s, 1) && balance() && catalog_machine(&c, 1)->space.data < 70 &&
 	      !balance(), "a full thin pool gives data away, although the promises are even");
