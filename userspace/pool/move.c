@@ -14,6 +14,19 @@ bool volume_is_changing(const struct pool_volume *v)
 	return volume_count_wanted(v) < v->copies;
 }
 
+bool volume_is_moving(const struct catalog *c, const struct sight *s, const struct pool_volume *v)
+{
+	bool leaves = false;
+
+	volume_for_each_place(p, v) {
+		if (p->seen == SEEN_WAITING)
+			return false;
+		leaves |= !p->wanted && p->own == OWN_WORKS && sight_hears(s, p->machine) &&
+			  !catalog_is_drained(c, p->machine);
+	}
+	return leaves && v->state == VOLUME_READY;
+}
+
 /* After a move was taken back, its learner may still take the place of any voter. */
 static bool is_cancelled(const struct sight *s, const struct place *p)
 {
@@ -27,7 +40,7 @@ bool copy_may_leave(const struct sight *s, const struct pool_volume *v, u32 mach
 	if (!volume_place(v, machine))
 		return false;
 	volume_for_each_place(p, v)
-		if (is_cancelled(s, p))
+		if (s->upgraded && is_cancelled(s, p))
 			return true;
 	return !volume_wants(v, machine);
 }

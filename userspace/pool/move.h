@@ -30,6 +30,9 @@ struct obstacle {
 /* Is a copy of @v still to come or to go? */
 bool volume_is_changing(const struct pool_volume *v);
 
+/* Is a working copy about to go?  Not in a drain or under a writer, which may last for ever. */
+bool volume_is_moving(const struct catalog *c, const struct sight *s, const struct pool_volume *v);
+
 /* Could the copy on @machine leave because of an order that is stored already? */
 bool copy_may_leave(const struct sight *s, const struct pool_volume *v, u32 machine);
 

@@ -98,22 +98,39 @@ u32 snapshot_cloners(const struct catalog *c, const struct sight *s,
 	return nr;
 }
 
+/*
+ * A snapshot may be from a time with more copies.  Then a rollback has to choose, and keeps those
+ * that the volume has now, because a service needs its copy.
+ */
+static bool keeps_copy(const struct catalog *c, const struct sight *s, const struct pool_volume *v,
+		       u32 machine)
+{
+	return volume_is_rollback(v) && volume_wants(catalog_volume(c, v->replaces), machine) &&
+	       snapshot_cloners(c, s, catalog_snapshot(c, v->from)) > v->copies;
+}
+
 /* Return the next founder of @v, or 0.  Drained machines come last. */
 static u32 choose_cloner(const struct catalog *c, const struct sight *s,
 			 const struct pool_volume *v, u32 preferred)
 {
 	const struct pool_snapshot *snap = catalog_snapshot(c, v->from);
-	u32 best = 0, drained = 0;
+	u32 best = 0, drained = 0, highest = 0;
 
 	snapshot_for_each_taker(t, snap) {
+		u32 rank = 2 * keeps_copy(c, s, v, t->machine) + (t->machine == preferred);
+
 		if (!may_clone(c, s, t) || volume_place(v, t->machine))
 			continue;
-		if (catalog_is_drained(c, t->machine))
+		if (catalog_is_drained(c, t->machine)) {
 			drained = drained ?: t->machine;
-		else if (t->machine == preferred)
-			return preferred;
-		else if (!best || machine_share(c, t->machine) < machine_share(c, best))
+			continue;
+		}
+		if (rank < highest)
+			continue;
+		if (!best || rank > highest ||
+		    machine_share(c, t->machine) < machine_share(c, best))
 			best = t->machine;
+		highest = rank;
 	}
 	return best ?: drained;
 }

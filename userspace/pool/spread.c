@@ -171,5 +171,5 @@ bool spread_relieves(const struct catalog *c, const struct sight *s, u32 machine
 		for_each_load(from, &sp)
 			if (from->machine == machine)
 				consider(&sp, &r->volume, from, true, &best);
-	return best.relief > 0;
+	return s->upgraded && best.relief > 0;
 }

@@ -16,25 +16,34 @@
 
 /* ---- attach ---- */
 
+/* @was_local: the volume is attached here already, and its device may use this machine's copy */
+struct attach_order {
+	struct nl_borrowed *attached;
+	bool was_local;
+};
+
 static int enter_user(struct pool *p, void *arg)
 {
-	struct nl_borrowed *attached = arg;
+	const struct attach_order *order = arg;
+	struct nl_borrowed *attached = order->attached;
 	const struct pool_volume *v = catalog_volume(p->catalog, attached->uuid);
 
 	/* From this change on, no command moves this machine's copy.  But one may have begun to. */
-	attached->remote = v && copy_may_leave(p->sight, v, p->self);
+	attached->remote = v && !order->was_local && copy_may_leave(p->sight, v, p->self);
 	return pool_refused(p, attached->name, order_attach(p->catalog, attached->uuid, p->self));
 }
 
 /* A deleted volume of the same name may still have its device here. */
-static int check_name(struct pool *p, const struct pool_volume *v)
+static int check_name(struct pool *p, const struct pool_volume *v, bool *was_local)
 {
 	struct nl_borrowed old;
 	u8 pool[16];
 
 	if (devices_find(v->name, &old, pool)) {
-		if (!memcmp(old.uuid, v->uuid, sizeof(old.uuid)))
+		if (!memcmp(old.uuid, v->uuid, sizeof(old.uuid))) {
+			*was_local = !old.remote;
 			return EXIT_OK;
+		}
 		if (!memcmp(pool, p->uuid, sizeof(pool)))
 			return fail(REFUSED(EXISTS), "an earlier volume '%s' is still attached here; first run "
 				    "'raftblk detach %s/%s'", v->name, p->name, v->name);
@@ -52,6 +61,7 @@ static int check_name(struct pool *p, const struct pool_volume *v)
 int pooled_attach(struct pool *p, const char *volume)
 {
 	struct nl_borrowed attached = { .size = 0 };
+	struct attach_order order = { .attached = &attached };
 	struct pool_volume v;
 	int ret = pool_find_volume(p, volume, &v);
 
@@ -62,8 +72,8 @@ int pooled_attach(struct pool *p, const char *volume)
 	attached.size = v.size;
 	attached.block_size = v.block_size;
 	pool_lock(p, POOL_LOCK_FOREVER);
-	ret = pool_look_at_volumes(p) ?: check_name(p, &v) ?:
-	      store_change(p, enter_user, &attached) ?: devices_add(p, &attached) ?:
+	ret = pool_look_at_volumes(p) ?: check_name(p, &v, &order.was_local) ?:
+	      store_change(p, enter_user, &order) ?: devices_add(p, &attached) ?:
 	      devices_up(p, v.uuid);
 	pool_unlock(p);
 	if (!ret && attached.remote && !pool_device_up(p, v.uuid))

@@ -315,24 +315,13 @@ int pooled_move(struct pool *p, const struct pool_volume *v, u32 from, u32 to, b
 	return ret;
 }
 
-/* Is a working copy about to go?  A drain may wait for a writer for ever. */
-static bool is_moving(const struct pool *p, const struct pool_volume *v)
-{
-	volume_for_each_place(place, v)
-		if (!place->wanted && place->own == OWN_WORKS &&
-		    sight_hears(p->sight, place->machine) &&
-		    !catalog_is_drained(p->catalog, place->machine))
-			return v->state == VOLUME_READY;
-	return false;
-}
-
 /* A run that was interrupted has left one.  Each poll reads the records into the same slots. */
 static int await_earlier_moves(struct pool *p)
 {
 	catalog_for_each(r, p->catalog, RECORD_VOLUME) {
 		struct job j = { .v = r->volume, .before = r->volume, .copies = r->volume.copies };
 
-		if (!is_moving(p, &j.v))
+		if (!volume_is_moving(p->catalog, p->sight, &j.v))
 			continue;
 		fprintf(stderr, "%s/%s: waiting for a move that has begun earlier\n", p->name, j.v.name);
 		if (!await_job(p, &j))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Where a pool puts copies, in the cases that the manual promises.  tests/tend has the races. */
 #include <stdio.h>
+#include <string.h>
 
 #include "../../../userspace/pool/memory.h"
 #include "../../../userspace/pool/move.h"
@@ -139,6 +140,49 @@ static void test_fewer(void)
 	check(rescue_copies(&pool, &old, &three) == 2, "with a record, it takes that number");
 }
 
+static void test_leaving(void)
+{
+	struct pool_volume *v;
+
+	begin(4);
+	v = create(3, ON(1, 2, 3));
+	order_move(&c, &s, v, 1, 4);
+	check(volume_is_moving(&c, &s, v), "balance waits for an earlier move");
+	volume_place(v, 4)->seen = SEEN_WAITING;
+	check(!volume_is_moving(&c, &s, v), "but not for a copy that waits for a writer");
+	volume_place(v, 4)->seen = SEEN_GOOD;
+	volume_place(v, 1)->seen = SEEN_ABSENT;
+	s.upgraded = false;
+	check(!copy_may_leave(&s, v, 2), "before the upgrade, a wanted copy always gets its device");
+}
+
+/* All five machines have the snapshot.  Return the new volume. */
+static struct pool_volume *roll_back(u32 copies, struct placement where)
+{
+	struct rollback r = { .uuid = { 100 }, .from = { 101 }, .before = { 101 } };
+	struct pool_snapshot snap = { .uuid = { 101 }, .state = SNAPSHOT_GOOD };
+	struct pool_volume *old;
+
+	begin(5);
+	old = create(copies, where);
+	memcpy(r.replaces, old->uuid, sizeof(r.replaces));
+	sight_for_each_machine(m, &s)
+		snap.taker[snap.nr_takers++] = (struct taker){ m->id, TAKE_HAS };
+	catalog_add(&c, RECORD_SNAPSHOT)->snapshot = snap;
+	order_rollback_claim(&c, &r);
+	order_rollback(&c, &s, &r);
+	return catalog_volume(&c, r.uuid);
+}
+
+static void test_rollback(void)
+{
+	struct pool_volume *v = roll_back(3, ON(3, 4, 5));
+
+	check(volume_wants(v, 3) && volume_wants(v, 4) && volume_wants(v, 5),
+	      "a rollback to a time with more copies keeps the present ones");
+	check(volume_wants(roll_back(1, ON(2)), 2), "also the only one, where a service may run");
+}
+
 static void test_spread(void)
 {
 	begin(5);
@@ -172,5 +216,7 @@ void test_placement(void)
 	test_create();
 	test_storm();
 	test_fewer();
+	test_leaving();
+	test_rollback();
 	test_spread();
 }

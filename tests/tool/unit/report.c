@@ -195,13 +195,15 @@ static void test_away(void)
 
 static void test_moving(void)
 {
+	struct place *next;
+
 	begin(4);
 	machine(1)->space.data = 85;
+	says("balance would refuse before the upgrade", "tank DEGRADED: ", "!raftblk balance");
+	r->pool.sight->upgraded = true;
 	says("another machine has room", "tank DEGRADED: ", "'raftblk balance tank' moves");
 	volume_user_add(db, 1);
 	says("but the copy has to stay", "tank DEGRADED: ", "!raftblk balance");
-
-	struct place *next;
 
 	begin(3);
 	machine(3)->drained = true;
