@@ -129,17 +129,18 @@ pooled='v.update(pool="tank", bare=True, encrypt=False); away = v["members"][1]'
 plain='!member replace|raftblk (up|down|set|upgrade) vol0|wipe|/dev/raftblk0'
 shows "a bare copy" "$pooled" '^vol0 OK' '^  no device here, 1 GiB in the pool tank, with a copy on ' "$plain"
 shows "another copy is away" "$pooled; away.update(away=5000, connected_data=False, last_error=-111)" \
-	"^vol0 DEGRADED: .*'raftblk up tank' on .* the pool replaces .*'raftblk status tank'" "$plain"
+	"^vol0 DEGRADED: .* can stop the volume$" "^  Cause: away$" "^   Next: run 'raftblk up tank' on " \
+	"^   Next: the pool replaces .*'raftblk status tank'" "$plain"
 for fault in -5 -28 -117; do
 	shows "a copy has stopped with $fault" "$pooled; v['fault'] = $fault" \
-		"^vol0 FAULT: this member has stopped.*'raftblk status tank'" "$plain"
+		"^vol0 FAULT: this member has stopped" "Next: .*'raftblk status tank'" "$plain"
 done
 shows "a copy has left" "$pooled; v['removed'] = True" 'the pool frees it by itself' "$plain"
 user='v.update(pool="tank", client_name="10.0.0.9", node_id=2000009, electing=0, owner=0)'
 shows "no copy has answered" "$user; v.update(members=[], quorum=False, leader=0)" \
 	'^vol0 ELECTING: no member has answered yet' 'in the pool tank, not from a copy here' '!NODE'
 shows "none has answered for long" "$user; v.update(members=[], quorum=False, leader=0, electing=60000)" \
-	"^vol0 STOPPED: this machine reaches no majority.*'raftblk status tank'"
+	"^vol0 STOPPED: this machine reaches no majority" "Next: .*'raftblk status tank'"
 shows "the machines of a volume's copies have other ids than its members" \
 	"$user; v['members'] = [member(i) for i in (1, 2, 3)]
 v['holders'] = [dict(id=i, machine=i + 3, flags=['old', 'new'], connected=True, good=True, leads=i == 1)

@@ -126,7 +126,8 @@ struct note report_words(const struct finding *f)
 	static const char *const conditions[] = { POOL_CONDITIONS(WORDS_ROW) };
 	static const char *const advice[] = { POOL_ADVICE(WORDS_ROW) };
 	struct note note = {
-		.grade = raftblk_cause_grade(f->cause), .nr = !!f->name, .name = { f->name }
+		.cause = f->cause, .grade = raftblk_cause_grade(f->cause),
+		.nr = !!f->name, .name = { f->name },
 	};
 
 	for_each_clause(c, &f->conditions)

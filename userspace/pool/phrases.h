@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * All that the judge of a pool can state and advise, with its words.  The rules use only the names.
- * A phrase that begins with a comma or a space continues the one before.  phrases.c fills in:
+ * A phrase that begins with a comma or a space continues the one before.  Each other piece of
+ * advice gets a line of its own, and so does what follows "; " within one.  phrases.c fills in:
  *
  *	{hosts} {any} {each}		the clause's machines, joined by "and", "or" or "and on"
  *	{count} {one|many}		its count, and the words that fit it

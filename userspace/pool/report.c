@@ -8,7 +8,7 @@
 static bool join_note(struct report *r, const struct note *note)
 {
 	for (struct note *n = r->note; n < r->note + r->nr_notes; n++) {
-		if (!n->nr || n->grade != note->grade || strcmp(n->why, note->why) ||
+		if (!n->nr || n->cause != note->cause || strcmp(n->why, note->why) ||
 		    strcmp(n->next, note->next))
 			continue;
 		if (n->nr < NOTE_NAMES)
@@ -77,8 +77,7 @@ void report_judge(struct report *r)
 	r->facts.pool = &r->pool;
 	r->nr_notes = r->left_out = 0;
 	verdict = judge_pool(&r->facts, keep_note, r);
-	r->cause = verdict.cause;
-	*line = (struct note){ .grade = raftblk_cause_grade(verdict.cause) };
+	*line = (struct note){ .cause = verdict.cause, .grade = raftblk_cause_grade(verdict.cause) };
 	if (r->nr_notes) {
 		report_add_why(line->why, r->note);
 		strcpy(line->next, r->note->next);

@@ -14,6 +14,7 @@
  * @nr, @name: the volumes that it is about, and the names of the first ones
  */
 struct note {
+	enum raftblk_cause cause;
 	enum raftblk_grade grade;
 	char why[HEALTH_TEXT];
 	char next[HEALTH_TEXT];
@@ -23,14 +24,13 @@ struct note {
 
 /**
  * struct report - a pool, with its verdict in words
- * @cause, @verdict: the first line.  report_judge() fills in these and the rest
+ * @verdict: the first line.  report_judge() fills in this and the rest
  * @note: the most urgent one first.  @verdict tells the first one, if there is any
  * @left_out: notes for which there was no room
  */
 struct report {
 	struct pool pool;
 	struct pool_facts facts;
-	enum raftblk_cause cause;
 	struct note verdict;
 	u32 nr_notes;
 	struct note note[REPORT_NOTES];

@@ -58,7 +58,7 @@ static void print_pool(const struct report *r, enum metric i)
 	begin(i, r);
 	if (i == POOL_STATE)
 		printf(",state=\"%s\",cause=\"%s\"", health_states[r->verdict.grade].name,
-		       health_cause(r->cause));
+		       health_cause(r->verdict.cause));
 	printf("} %u\n", values[i]);
 }
 

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "../module/volume.h"
+#include "../view/finding.h"
 #include "../view/status.h"
 #include "../view/table.h"
 #include "report_internal.h"
@@ -137,15 +138,21 @@ static void show_notes(const struct report *r)
 		char why[HEALTH_TEXT] = "";
 
 		report_add_why(why, note);
-		status_show_hint(why, note->next);
+		putchar('\n');
+		finding_show(NULL, note->grade, health_cause(note->cause), why, note->next);
 	}
 	if (r->left_out)
-		printf("  %u more such lines are left out; --json has those of all volumes\n", r->left_out);
+		printf("  %u more findings are left out; --json has those of all volumes\n", r->left_out);
 }
 
 void report_print(const struct report *r)
 {
-	status_show_line(r->pool.name, r->verdict.grade, r->verdict.why, r->verdict.next);
+	const struct note *first = &r->verdict;
+
+	finding_show(r->pool.name, first->grade, health_cause(first->cause), first->why,
+		     first->next);
+	if (first->grade != RAFTBLK_GRADE_OK || first->next[0])
+		putchar('\n');
 	if (r->facts.unread)
 		status_show_members(r->pool.root);
 	else

@@ -21,6 +21,7 @@
 #include "../service/fstab.h"
 #include "../service/service.h"
 #include "catchup.h"
+#include "finding.h"
 #include "status.h"
 #include "status_shards.h"
 
@@ -102,11 +103,6 @@ static __printf(1, 2) void hint(const char *fmt, ...)
 	vprintf(fmt, ap);
 	va_end(ap);
 	printf("%s\n", color("off"));
-}
-
-void status_show_hint(const char *why, const char *next)
-{
-	hint("%s%s%s", why, next[0] ? ". Next: " : "", next);
 }
 
 static const char *format_place(const struct nl_address *addr, char *text)
@@ -294,17 +290,11 @@ static void show_verify(struct nl_volume *vol)
 		       SIZE_TEXT(done), SIZE_TEXT(total), v->differ);
 }
 
-void status_show_line(const char *name, enum raftblk_grade state, const char *why, const char *next)
-{
-	printf("%s%s%s %s%s%s: %s%s%s\n", color("bold"), name, color("off"),
-	       color(health_states[state].color), health_states[state].label, color("off"), why,
-	       next[0] ? ". Next: " : "", next);
-}
-
 /* The first line has to tell the whole truth. */
 void status_show_verdict(struct nl_volume *vol, enum raftblk_grade state)
 {
-	status_show_line(vol->name, state, vol->why, vol->next);
+	finding_show_state(vol->name, state, vol->why);
+	printf("%s%s\n", vol->next[0] ? ". Next: " : "", vol->next);
 }
 
 static void show_openers(const char *device)
@@ -433,7 +423,10 @@ static enum raftblk_grade show_volume(struct nl_volume *vol, bool shards)
 {
 	enum raftblk_grade state = status_complete(vol);
 
-	status_show_verdict(vol, state);
+	if (vol->has.pool)
+		finding_show(vol->name, state, vol->cause, vol->why, vol->next);
+	else
+		status_show_verdict(vol, state);
 	show_device(vol);
 	status_show_catchup(vol);
 	show_verify(vol);

@@ -23,11 +23,6 @@ int status_show(struct nl_volume *volumes, bool shards, status_pool_fn *show_poo
 /* Show the hints that are about the root of a pool itself. */
 void status_show_root(struct nl_volume *root);
 
-/* Show a first line, or a hint below the tables. */
-void status_show_line(const char *name, enum raftblk_grade state, const char *why,
-		      const char *next);
-void status_show_hint(const char *why, const char *next);
-
 /*
  * The output of status --json: {"volumes": [...]}, with "mounts", and the fields that
  * status_complete() adds.
@@ -43,7 +38,7 @@ void status_describe(struct nl_volume *vol);
  */
 enum raftblk_grade status_complete(struct nl_volume *vol);
 
-/* Show parts of the status: the first line, and members that are catching up. */
+/* Show parts of the status: the verdict in one line, and members that are catching up. */
 void status_show_verdict(struct nl_volume *vol, enum raftblk_grade state);
 void status_show_catchup(struct nl_volume *vol);
 

@@ -275,7 +275,10 @@ static void test_stopped(void)
 	goes_away(2, MINUTE);
 	goes_away(3, MINUTE);
 	says("a volume has no majority", "tank STOPPED: db: no majority, so I/O waits; the copy on n2 and "
-	     "on n3 is away; 1 of 1 volume has stopped. Next: start n2 and n3; ",
+	     "on n3 is away; 1 of 1 volume has stopped\n"
+	     "  Cause: no-majority\n"
+	     "   Next: start n2 and n3\n"
+	     "   Next: if the other copies are gone",
 	     "'raftblk rescue tank/db' on n1", "1/3");
 
 	begin(3);
@@ -309,8 +312,8 @@ static void test_unfinished(void)
 	db->place[0] = db->place[2];
 	db->nr_places = 1;
 	goes_away(3, MINUTE);
-	says("a deletion waits", "tank DEGRADED: n3 ", "db: deleted, but not yet freed on n3. Next: start n3",
-	     " deleted\n");
+	says("a deletion waits", "tank DEGRADED: n3 ", " deleted\n",
+	     "\n\n   Also: db: deleted, but not yet freed on n3\n   Next: start n3\n");
 }
 
 static void test_here(void)

@@ -55,7 +55,7 @@ def fail_thin_pool(node):
 def type_advice(lab, node):
     def advice():
         said = ' '.join(node.raftblk('status', POOL, check=False).out.split())
-        return re.search(r'say why; there, run (.*?); or give it up', said)
+        return re.search(r'Next: there, run (.*?) Next: or give it up', said)
     for command in re.findall(r"'(.*?)'", lab.wait(advice, 120, 'the advice', every=5)[1]):
         lab.say(f'{node.name}# {command}')
         node.run(command, input='y\n', timeout=300)
