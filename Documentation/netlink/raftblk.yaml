@@ -208,6 +208,10 @@ definitions:
         name: catalog
         value: 19
         doc: The catalog of a pool finds stale records, and has room for more.  Since release 0.4.
+      -
+        name: devices
+        value: 20
+        doc: A device and its service do not depend on their machine's copy.  Since release 0.4.
   -
     type: enum
     name: cache-mode

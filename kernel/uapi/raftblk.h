@@ -130,6 +130,8 @@ enum raftblk_trouble {
  * @RAFTBLK_FEATURE_FLAG_CACHE: The volume can have a write cache.  Since release 0.3.
  * @RAFTBLK_FEATURE_FLAG_CATALOG: The catalog of a pool finds stale records, and has room
  *	for more.  Since release 0.4.
+ * @RAFTBLK_FEATURE_FLAG_DEVICES: A device and its service do not depend on their machine's
+ *	copy.  Since release 0.4.
  */
 enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_SECTIONS = 256,
@@ -143,6 +145,7 @@ enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_GRACE = 65536,
 	RAFTBLK_FEATURE_FLAG_CACHE = 131072,
 	RAFTBLK_FEATURE_FLAG_CATALOG = 524288,
+	RAFTBLK_FEATURE_FLAG_DEVICES = 1048576,
 };
 
 /**

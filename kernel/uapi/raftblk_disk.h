@@ -87,6 +87,7 @@
 #define RAFTBLK_FEATURE_GRACE		0x10000ULL	/* see struct raftblk_disk_lock */
 #define RAFTBLK_FEATURE_CACHE		0x20000ULL	/* see RAFTBLK_SECTION_CACHE */
 #define RAFTBLK_FEATURE_CATALOG		0x80000ULL	/* only the tool acts on it, in a pool */
+#define RAFTBLK_FEATURE_DEVICES		0x100000ULL	/* see RAFTBLK_ACCESS_INHERIT */
 
 /*
  * Node ids of machines that use a group without being its members.  Members have lower ones.
@@ -779,7 +780,8 @@ struct raftblk_disk_history {
 #define RAFTBLK_ACCESS_FORGET	6	/* its row is removed */
 #define RAFTBLK_ACCESS_SHARE	7	/* the volume is shared; no node */
 #define RAFTBLK_ACCESS_UNSHARE	8	/* it is not; the node is the writer that stays, or 0 */
-#define RAFTBLK_ACCESS_MAX	8
+#define RAFTBLK_ACCESS_INHERIT	9	/* the node gets the row that writes with the entry's token */
+#define RAFTBLK_ACCESS_MAX	9
 
 /**
  * struct raftblk_disk_desc - one entry, in a record and on the wire

@@ -23,6 +23,7 @@ static const char *access_name(u64 sector)
 		[RAFTBLK_ACCESS_OPEN] = "open", [RAFTBLK_ACCESS_RENEW] = "renew",
 		[RAFTBLK_ACCESS_CLOSE] = "close", [RAFTBLK_ACCESS_FENCE] = "fence",
 		[RAFTBLK_ACCESS_UNFENCE] = "unfence", [RAFTBLK_ACCESS_FORGET] = "forget",
+		[RAFTBLK_ACCESS_INHERIT] = "inherit",
 		[RAFTBLK_ACCESS_SHARE] = "share", [RAFTBLK_ACCESS_UNSHARE] = "unshare",
 	};
 	u32 what = sector >> 32;

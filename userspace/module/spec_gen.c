@@ -68,11 +68,12 @@ static const char *const spec_feature_names[] = {
 	[16] = "grace",
 	[17] = "cache",
 	[19] = "catalog",
+	[20] = "devices",
 };
 
 const struct spec_enum spec_feature = {
 	.names = spec_feature_names,
-	.nr = 20,
+	.nr = 21,
 };
 
 static const char *const spec_cache_mode_names[] = {
