@@ -24,6 +24,7 @@
 REPLACE_BY(0, isatty, int fd)
 REPLACE_BY(SIG_DFL, signal, int number, sighandler_t handler)
 REPLACE_BY(0U, geteuid, void)
+REPLACE_BY(0, gethostname, char *name, size_t size)
 REPLACE_BY(0, mkdir, const char *path, mode_t mode)
 REPLACE_BY(0, mknod, const char *path, mode_t mode, dev_t dev)
 

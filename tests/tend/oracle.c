@@ -224,6 +224,8 @@ static void check_volume(const struct process *writer, const struct record *old,
 
 void oracle_stored(const struct process *p, const struct record *old, const struct record *new)
 {
+	static const u8 machine_tail[64];
+
 	if (old->kind == RECORD_DAMAGED || new->kind == RECORD_DAMAGED)
 		wrong("a damaged record is written, or written over");
 	if (old->kind == RECORD_VOLUME && !volume_of(old->volume.uuid)->deleted &&
@@ -231,7 +233,9 @@ void oracle_stored(const struct process *p, const struct record *old, const stru
 		wrong("the record of v%u is written over", volume_of(old->volume.uuid)->nr);
 	if (new->kind == RECORD_VOLUME)
 		check_volume(p, old, &new->volume);
-	if (new->kind == RECORD_MACHINE && new->machine.sector_size && w.old_release)
+	if (new->kind == RECORD_MACHINE &&
+	    memcmp(new->stored + RECORD_BYTES - sizeof(machine_tail), machine_tail,
+		   sizeof(machine_tail)))
 		wrong("release 0.3 cannot read the record of n%u", new->machine.id);
 	if (new->kind == RECORD_MACHINE)
 		current->drained = new->machine.drained ? node_of(new->machine.id) : NULL;

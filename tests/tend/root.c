@@ -13,6 +13,7 @@ const u8 pool_uuid[16] = { 1 };
 struct catalog stored;
 
 static struct manifest manifest;
+static struct profile_table profiles, next_profiles;
 
 static void trace_volume(const struct pool_volume *v)
 {
@@ -58,6 +59,8 @@ static void put(u32 slot, const u8 *bytes)
 {
 	record_decode(&stored.record[slot], pool_uuid, bytes);
 	stored.nr = max(stored.nr, slot + 1);
+	if (stored.record[slot].kind == RECORD_MACHINE)
+		profiles_decode(&stored, pool_uuid, &profiles);
 }
 
 /* How many records does a machine count as damaged if its copy has @bytes in @slot? */
@@ -76,6 +79,7 @@ void root_init(void)
 	u8 bytes[RECORD_BYTES];
 
 	manifest = (struct manifest){ .has_marks = true };
+	memset(&profiles, 0, sizeof(profiles));
 	order_replace_after(&stored, w.replace_after);
 	record_encode(&stored.record[0], pool_uuid, bytes);
 	put(0, bytes);
@@ -132,7 +136,7 @@ REPLACE(bool, blocks_are_changed, const struct blocks *b)
 	for (u32 i = 0; i < b->catalog->nr; i++)
 		if (record_encode(&b->catalog->record[i], pool_uuid, bytes))
 			return true;
-	return false;
+	return profiles_encode(b->catalog, pool_uuid, &profiles, &next_profiles);
 }
 
 /* All machines have the same damage, so none can help another. */
@@ -212,6 +216,13 @@ REPLACE(int, blocks_write, struct blocks *b, int fd)
 
 	if (catalog_count(b->catalog, RECORD_DAMAGED))
 		wrong("a catalog with a damaged record is changed");
+	if (profiles_encode(b->catalog, pool_uuid, &profiles, &next_profiles)) {
+		if (w.holder != current)
+			return -EIO;
+		profiles = next_profiles;
+		profiles_decode(&stored, pool_uuid, &profiles);
+		w.written_at = w.now;
+	}
 	for (u32 slot = 0; slot < b->catalog->nr; slot++) {
 		if (!record_encode(&b->catalog->record[slot], pool_uuid, bytes))
 			continue;

@@ -33,6 +33,7 @@ struct disk_request {
 
 static_assert(sizeof(struct disk_manifest) == MANIFEST_BYTES, "the request follows the manifest");
 static_assert(sizeof(struct disk_request) == BLOCK_BYTES, "a request is one block");
+static_assert(PROFILES_AT == REQUEST_AT + BLOCK_BYTES, "the profiles follow the request");
 
 static int get(int fd, void *data, size_t bytes, off_t at)
 {
@@ -131,6 +132,30 @@ int blocks_ask(struct blocks *b, int fd)
 	return write_request(b, fd);
 }
 
+/* ---- the profiles ---- */
+
+/* They are written before the records and read after them, so a new machine never lacks its own. */
+static int read_profiles(struct blocks *b, int fd)
+{
+	static _Alignas(BLOCK_BYTES) struct profile_table table;
+	int err = get(fd, &table, sizeof(table), PROFILES_AT);
+
+	if (err)
+		return err;
+	b->profiles = table;
+	profiles_decode(b->catalog, b->pool, &table);
+	return 0;
+}
+
+static int write_profiles(const struct blocks *b, int fd)
+{
+	static _Alignas(BLOCK_BYTES) struct profile_table table;
+
+	if (!profiles_encode(b->catalog, b->pool, &b->profiles, &table))
+		return 0;
+	return put(fd, &table, sizeof(table), PROFILES_AT);
+}
+
 /* ---- the records ---- */
 
 static int read_records(struct blocks *b, int fd)
@@ -160,7 +185,7 @@ int blocks_read(struct blocks *b, int fd)
 	int err;
 
 	b->catalog->nr = 0;
-	err = read_manifest_and_request(b, fd) ?: read_records(b, fd);
+	err = read_manifest_and_request(b, fd) ?: read_records(b, fd) ?: read_profiles(b, fd);
 	if (err) {
 		b->catalog->nr = 0;
 		return err;
@@ -188,11 +213,13 @@ bool blocks_are_changed(const struct blocks *b)
 {
 	u8 block[BLOCK_RECORDS][RECORD_BYTES];
 	struct manifest m = b->manifest;
+	struct profile_table table;
 
 	for (u32 nr = 0; nr < CATALOG_BLOCKS; nr++)
 		if (block_encode(b, nr, block))
 			return true;
-	return manifest_renew(&m, b->catalog);
+	return manifest_renew(&m, b->catalog) ||
+	       profiles_encode(b->catalog, b->pool, &b->profiles, &table);
 }
 
 /* A write of one block is atomic. */
@@ -219,7 +246,7 @@ int blocks_write(struct blocks *b, int fd)
 		r->kind = RECORD_FREE;
 	if (manifest_loosen(&b->manifest, b->catalog))
 		err = write_manifest(b, fd);
-	err = err ?: write_records(b, fd);
+	err = err ?: write_profiles(b, fd) ?: write_records(b, fd);
 	/* A machine that asks may have lost its manifest too, and not know all that it lacks. */
 	if (!err && (manifest_renew(&b->manifest, b->catalog) || asked))
 		err = write_manifest(b, fd);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The blocks of a pool's root: the catalog's records, their manifest, and the request to write
- * damaged blocks again.  A read sees one machine's copy, and a write reaches all copies.  store.c
- * opens the root, and keeps other writers out.  The functions that return an int return 0 or
- * -errno.
+ * The blocks of a pool's root: the catalog's records, their manifest, the request to write damaged
+ * blocks again, and the machines' profiles.  A read sees one machine's copy, and a write reaches
+ * all copies.  store.c opens the root, and keeps other writers out.  The functions that return an
+ * int return 0 or -errno.
  */
 #ifndef RAFTBLK_TOOL_BLOCKS_H
 #define RAFTBLK_TOOL_BLOCKS_H
@@ -14,6 +14,7 @@
 #define BLOCK_RECORDS	(BLOCK_BYTES / RECORD_BYTES)
 #define CATALOG_BLOCKS	(CATALOG_RECORDS / BLOCK_RECORDS)
 #define MANIFEST_AT	(CATALOG_RECORDS * RECORD_BYTES)	/* 0.3 reads only up to here */
+#define PROFILES_AT	(MANIFEST_AT + 4 * BLOCK_BYTES)
 
 /**
  * struct blocks - the root's data, as it was last read
@@ -30,6 +31,7 @@ struct blocks {
 	struct catalog *catalog;
 	struct manifest manifest;
 	u8 asked[CATALOG_BLOCKS];
+	struct profile_table profiles;
 };
 
 /* Records that are damaged, missing, stale or unknown become RECORD_DAMAGED. */

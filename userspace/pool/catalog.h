@@ -14,6 +14,8 @@
 #define CATALOG_RECORDS		2048
 #define POOL_MACHINES		RAFTBLK_MEMBERS_LIMIT
 #define POOL_USERS		(POOL_MACHINES + RAFTBLK_MAX_CLIENTS)
+#define PROFILE_BYTES		1024
+#define POOL_HOST		65	/* a host name of Linux, and its zero */
 #define POOL_ERROR		400
 #define POOL_WARN_PERCENT	70	/* of a thin pool's data or metadata */
 #define POOL_FULL_PERCENT	80	/* a thin pool gets no new copy from here on */
@@ -54,18 +56,29 @@ struct thin_space {
 };
 
 /**
+ * struct machine_profile - what a machine reports beside its record, where 0.3 does not look
+ * @sector_size: of its disks
+ * @host: its host name, unchecked
+ *
+ * A profile may be missing or old, so zeros mean "not known", and nothing is destroyed on its word.
+ */
+struct machine_profile {
+	u32 sector_size;
+	char host[POOL_HOST];
+};
+
+/**
  * struct pool_machine - a machine with disks
  * @id: its node id in the root
  * @drained: it is to give all its copies away
  * @error: why it has last failed to do something, or ""
- * @sector_size: of its disks; 0 if that is 512 bytes, or not known
  */
 struct pool_machine {
 	u32 id;
 	bool drained;
 	struct thin_space space;
 	char error[POOL_ERROR];
-	u32 sector_size;
+	struct machine_profile profile;
 };
 
 /* What the volume's leader says about a copy. */
@@ -241,6 +254,18 @@ void record_decode(struct record *r, const u8 *pool, const void *bytes);
 
 /* Write to @bytes what is to be stored.  Return true if that differs from what was read. */
 bool record_encode(const struct record *r, const u8 *pool, void *bytes);
+
+/* The machines' profiles as they are stored */
+struct profile_table {
+	u8 slot[16][PROFILE_BYTES];
+};
+
+/* Fill in the profile of each machine in @c that has a whole one. */
+void profiles_decode(struct catalog *c, const u8 *pool, const struct profile_table *stored);
+
+/* Write to @next what is to be stored.  Return true if that differs from @stored. */
+bool profiles_encode(const struct catalog *c, const u8 *pool, const struct profile_table *stored,
+		     struct profile_table *next);
 
 /* catalog.c.  The functions that return a pointer return NULL if there is none, or no room. */
 

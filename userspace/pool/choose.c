@@ -80,7 +80,7 @@ enum unfit machine_unfit_for(const struct sight *s, const struct catalog *c, u32
 
 	if (why || stays)
 		return why;
-	if (catalog_machine(c, machine)->sector_size > v->block_size)
+	if (catalog_machine(c, machine)->profile.sector_size > v->block_size)
 		return UNFIT_SECTORS;
 	if (p ? !may_begin_again(p) : v->nr_places == ARRAY_SIZE(v->place))
 		return UNFIT_HAS_ONE;
@@ -94,7 +94,7 @@ bool machine_may_follow(const struct sight *s, const struct catalog *c, u32 mach
 
 	return m && sight_machine(s, machine) && !sight_hears(s, machine) && !m->drained &&
 	       m->space.bytes && space_unfit(&m->space, 0) != UNFIT_FULL &&
-	       m->sector_size <= v->block_size && !volume_place(v, machine);
+	       m->profile.sector_size <= v->block_size && !volume_place(v, machine);
 }
 
 double machine_share(const struct catalog *c, u32 machine)

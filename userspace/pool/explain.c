@@ -67,7 +67,7 @@ void pool_tell_why(const struct pool *p, u32 machine, enum unfit why)
 			"snapshots or volumes\n", host, m->space.data, m->space.metadata, POOL_FULL_PERCENT);
 	else if (why == UNFIT_SECTORS)
 		fprintf(stderr, "  %s has sectors of %u bytes, so it takes only volumes with --block-size 4096\n",
-			host, m->sector_size);
+			host, m->profile.sector_size);
 	else if (why == UNFIT_TROUBLE && !m->error[0])
 		fprintf(stderr, "  %s has no thin pool that takes new volumes; see 'raftblk status %s'\n",
 			host, p->name);

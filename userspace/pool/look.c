@@ -2,6 +2,7 @@
 /* Taking the sight: from the module, from LVM, and from the list of attached volumes. */
 #include <errno.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "../../kernel/uapi/raftblk.h"
 #include "../disk/device.h"
@@ -210,6 +211,7 @@ int pool_look(struct pool *p)
 
 	if (ret)
 		return ret;
+	gethostname(p->sight->host, sizeof(p->sight->host));
 	p->sight->nr_copies = 0;
 	if (!p->is_client)
 		look_at_copies(p);

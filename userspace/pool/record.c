@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The bytes of the catalog's records.  Integers are little endian; what is reserved is zero.  A
- * later release may put fields into the tail behind those that are named here, and into records of
- * new kinds.  Both are kept as they are.
+ * The bytes of the catalog's records and profiles.  Integers are little endian; what is reserved is
+ * zero.  A later release may put fields into the tail behind those that are named here, and into
+ * records of new kinds.  Both are kept as they are.
  *
  * One function lists the fields of each kind in their stored order, and serves both directions.
  */
@@ -13,6 +13,7 @@
 #include "catalog.h"
 
 #define RECORD_MAGIC	0x31544143	/* "CAT1" */
+#define PROFILE_MAGIC	0x314f5250	/* "PRO1" */
 #define PLACE_BYTES	8
 #define TAKER_BYTES	8
 
@@ -32,6 +33,17 @@ struct disk_record {
 };
 
 static_assert(sizeof(struct disk_record) == RECORD_BYTES, "a record is one sector");
+
+struct disk_profile {
+	__le32 magic;
+	__le32 crc;
+	u8 pool[16];
+	__le32 machine;
+	u8 body[PROFILE_BYTES - 28];
+};
+
+static_assert(sizeof(struct disk_profile) == PROFILE_BYTES, "a profile fills its slot");
+static_assert(sizeof(struct profile_table) >= POOL_MACHINES * PROFILE_BYTES, "a slot for each");
 
 /* A position in a record's body.  @invalid: a field has a value that this release does not know */
 struct codec {
@@ -117,7 +129,6 @@ static void code_machine(struct codec *c, struct pool_machine *m)
 	code_u8(c, &m->space.trouble, THIN_FAILING);
 	code_le64(c, &m->space.bytes);
 	code_text(c, m->error, POOL_ERROR);
-	code_le32(c, &m->sector_size);
 	m->drained = drained;
 	c->invalid |= !m->id;
 }
@@ -247,4 +258,78 @@ bool record_encode(const struct record *r, const u8 *pool, void *bytes)
 	d.crc = cpu_to_le32(crc_of(&d));
 	memcpy(bytes, &d, RECORD_BYTES);
 	return memcmp(bytes, r->stored, RECORD_BYTES);
+}
+
+/* ---- profiles ---- */
+
+/* New fields go to the end. */
+static void code_profile(struct codec *c, struct machine_profile *p)
+{
+	code_le32(c, &p->sector_size);
+	code_text(c, p->host, POOL_HOST);
+}
+
+/* Copy @slot to @d.  Return its machine, or NULL if the slot is blank, damaged or left over. */
+static struct pool_machine *profile_load(const struct catalog *c, const u8 *pool, const u8 *slot,
+					 struct disk_profile *d)
+{
+	memcpy(d, slot, sizeof(*d));
+	if (le32_to_cpu(d->magic) != PROFILE_MAGIC || le32_to_cpu(d->crc) != crc_of(d) ||
+	    memcmp(d->pool, pool, sizeof(d->pool)))
+		return NULL;
+	return catalog_machine(c, le32_to_cpu(d->machine));
+}
+
+/* The tail of @slot stays. */
+static void profile_store(const struct pool_machine *m, const u8 *pool, u8 *slot)
+{
+	struct disk_profile d = { cpu_to_le32(PROFILE_MAGIC), .machine = cpu_to_le32(m->id) };
+	struct codec c = { .at = d.body, .encodes = true };
+	struct machine_profile fields = m->profile;
+	size_t tail;
+
+	memcpy(d.pool, pool, sizeof(d.pool));
+	code_profile(&c, &fields);
+	tail = c.at - (u8 *)&d;
+	memcpy(c.at, slot + tail, PROFILE_BYTES - tail);
+	d.crc = cpu_to_le32(crc_of(&d));
+	memcpy(slot, &d, sizeof(d));
+}
+
+void profiles_decode(struct catalog *c, const u8 *pool, const struct profile_table *stored)
+{
+	for (u32 i = 0; i < ARRAY_SIZE(stored->slot); i++) {
+		struct disk_profile d;
+		struct pool_machine *m = profile_load(c, pool, stored->slot[i], &d);
+
+		if (m)
+			code_profile(&(struct codec){ .at = d.body }, &m->profile);
+	}
+}
+
+/* A machine keeps its slot, so a write of the table may end after any block. */
+bool profiles_encode(const struct catalog *c, const u8 *pool, const struct profile_table *stored,
+		     struct profile_table *next)
+{
+	const struct pool_machine *owner[ARRAY_SIZE(stored->slot)];
+	struct disk_profile d;
+
+	*next = *stored;
+	for (u32 i = 0; i < ARRAY_SIZE(owner); i++) {
+		owner[i] = profile_load(c, pool, stored->slot[i], &d);
+		if (!owner[i])
+			memset(next->slot[i], 0, PROFILE_BYTES);
+	}
+	catalog_for_each(r, c, RECORD_MACHINE) {
+		int slot = -1;
+
+		for (u32 i = 0; i < ARRAY_SIZE(owner); i++)
+			if (owner[i] == &r->machine || (!owner[i] && slot < 0))
+				slot = i;
+		if (slot < 0)
+			continue;
+		owner[slot] = &r->machine;
+		profile_store(&r->machine, pool, next->slot[slot]);
+	}
+	return memcmp(next, stored, sizeof(*next));
 }

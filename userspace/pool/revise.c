@@ -25,8 +25,8 @@ static void note_machine(struct catalog *c, const struct sight *s, const struct 
 	if (!own->space.trouble && s->now < m->failing_until)
 		own->space.trouble = THIN_FAILING;
 	strcpy(own->error, m->error);
-	/* Release 0.3 takes a record with this field for damaged. */
-	own->sector_size = s->upgraded && s->sector_size > 512 ? s->sector_size : 0;
+	own->profile.sector_size = s->sector_size;
+	strcpy(own->profile.host, s->host);
 }
 
 static enum own own_state(const struct sight_copy *copy)

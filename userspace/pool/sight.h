@@ -93,6 +93,7 @@ struct sight_snapshot {
  * @now: in ms, by a clock that never goes back
  * @upgraded: the root has RAFTBLK_FEATURE_CATALOG, so no machine runs release 0.3
  * @sector_size: of this machine's disks, or 0
+ * @host: its host name
  * @knows_who_left: the lists of machines and clients are committed, and no older than the catalog
  * @nobody_asks: no command of this machine is taking a snapshot, as of the last read of the catalog
  * @recalling: the other machines have not said yet whether this one's disk is an older copy
@@ -106,6 +107,7 @@ struct sight {
 	u64 now;
 	bool upgraded;
 	u32 sector_size;
+	char host[POOL_HOST];
 	bool knows_who_left;
 	u32 nr_machines;
 	struct sight_machine machine[RAFTBLK_MAX_MEMBERS];

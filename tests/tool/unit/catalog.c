@@ -12,7 +12,7 @@
 #include "../../../userspace/pool/blocks.h"
 #include "unit.h"
 
-#define ROOT_BYTES	(MANIFEST_AT + 4 * BLOCK_BYTES)
+#define ROOT_BYTES	(PROFILES_AT + sizeof(struct profile_table))
 #define UNWRITTEN	0xa5
 
 /* @bytes: the content of @fd */
@@ -252,6 +252,46 @@ static void test_growth(void)
 	check(damaged_on(&good) == 2, "a later record with a flipped bit is damaged, and so is an unknown state");
 }
 
+static struct machine_profile *profile(u32 id)
+{
+	return &catalog_machine(&c, id)->profile;
+}
+
+static void test_profiles(void)
+{
+	u8 *second = good.bytes + PROFILES_AT + PROFILE_BYTES;
+	__le32 crc;
+
+	begin(1, false);
+	for (u32 id = 1; id <= POOL_MACHINES; id++)
+		catalog_add(&c, RECORD_MACHINE)->machine = (struct pool_machine){
+			.id = id, .profile = { .sector_size = 4096, .host = "a-long-name" },
+		};
+	check(!replicate(blocks_write) && !damaged_on(&good) && !blocks_are_changed(&b) &&
+	      profile(POOL_MACHINES)->sector_size == 4096, "each machine's profile is stored");
+
+	second[PROFILE_BYTES - 1] = 7;
+	crc = cpu_to_le32(raftblk_crc_except(second, PROFILE_BYTES, 4));
+	memcpy(second + 4, &crc, sizeof(crc));
+	damaged_on(&good);
+	memcpy(older, good.bytes, MANIFEST_AT);
+	strcpy(profile(2)->host, "n2");
+	check(blocks_are_changed(&b) && !replicate(blocks_write) && !damaged_on(&good) &&
+	      !strcmp(profile(2)->host, "n2") && !memcmp(older, good.bytes, MANIFEST_AT),
+	      "a new profile changes nothing that release 0.3 reads");
+	check(second[PROFILE_BYTES - 1] == 7, "it keeps the fields of a later release");
+
+	bad.bytes[PROFILES_AT + 33] ^= 1;
+	check(!damaged_on(&bad) && !profile(1)->host[0] && !replicate(blocks_write) &&
+	      !damaged_on(&good) && !profile(1)->host[0] && !strcmp(profile(2)->host, "n2"),
+	      "a damaged profile is unknown, so its machine reports again; the others stay");
+
+	catalog_machine(&c, 2)->id = 99;
+	store_as_before(2);
+	check(!damaged_on(&good) && !profile(99)->host[0] && !replicate(blocks_write) &&
+	      !second[PROFILE_BYTES - 1], "a machine of 0.3 inherits no profile with a record");
+}
+
 /* @crc: what release 0.3 stores for this record */
 static void is_stored_as(const struct record *r, u32 crc, const char *what)
 {
@@ -269,6 +309,7 @@ static void test_stored_bytes(void)
 		     "the settings are stored as in release 0.3");
 	is_stored_as(&(struct record){ RECORD_MACHINE, .machine = {
 		.id = 5, .drained = true, .space = { 6, 7, 8, THIN_BROKEN }, .error = "error",
+		.profile = { .sector_size = 4096, .host = "n5" },
 	} }, 0xef0f0748, "so is a machine");
 	is_stored_as(&(struct record){ RECORD_VOLUME, .volume = {
 		.name = "db", .uuid = "uuid", .state = VOLUME_DELETED, .copies = 5, .large = 2,
@@ -296,5 +337,6 @@ void test_catalog(void)
 	test_stale();
 	test_no_false_alarm();
 	test_growth();
+	test_profiles();
 	test_stored_bytes();
 }

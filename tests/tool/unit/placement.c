@@ -94,7 +94,7 @@ static void test_create(void)
 	begin(4);
 	goes_away(1, HOUR);
 	check(!volume_wants(create(3, ANY), 1), "a machine that answers comes before one that is away");
-	catalog_machine(&c, 2)->sector_size = 4096;
+	catalog_machine(&c, 2)->profile.sector_size = 4096;
 	check(!volume_wants(create(2, (struct placement){ .preferred = 2 }), 2) &&
 	      !create(2, ON(2)), "a machine with larger sectors is not chosen");
 }
