@@ -130,6 +130,8 @@ bool check_was_owner(const struct node *n, u64 token)
 
 	if (!token || token > of(n)->nr)
 		return false;
+	if (token == n->inherited)
+		return true;
 	e = check_committed_entry(n->group, token);
 	return e->op == RAFTBLK_OP_OWNER ? e->sector == n->id :
 	       e->op == RAFTBLK_OP_ACCESS && e->sector == ((u64)RAFTBLK_ACCESS_OPEN << 32 | n->id);

@@ -525,6 +525,7 @@ static void boot_one(struct node *n)
 		client_boot(n, &params);
 	else
 		member_boot(n, params);
+	move_boot(n);
 	if (n->group)
 		raftblk_node_call(ini_of(n), follow_root, node_now(n), &machine_of(n)->roster);
 	else

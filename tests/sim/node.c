@@ -446,6 +446,8 @@ static void do_send(struct node *n, struct raftblk_msg *m)
 	trace("%u/%u -> %u %s term %llu nr %u%s", n->group, n->id, m->to, raftblk_msg_kind(m->type)->name,
 	      (unsigned long long)m->term, m->nr, fields_text(m));
 	sim.count->shard_frames += !!n->group;
+	if (m->type == RAFTBLK_MSG_GOT && m->bytes && node_in_pool(n) && to->slot == n->slot)
+		sim.count->reads_of_own_copy += n->rep.raft.role != RAFT_LEADER;
 	check_send(n, m);
 	if (m->type == RAFTBLK_MSG_LIST_RESP || m->type == RAFTBLK_MSG_BLOCKS)
 		history_check_list(n, m);
@@ -767,6 +769,7 @@ void node_run_at(struct node *n, u64 now)
 	check_node(n);
 	raftblk_replica_gate(&n->rep, &n->gate);
 	cache_publish(n);
+	move_watch(n);
 	keys_follow(n);
 	if (sim.snapshots && n->group && !n->is_client)
 		pause_watch(n, now);

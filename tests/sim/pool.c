@@ -9,7 +9,8 @@ static u64 started_at[SIM_GROUPS];	/* a member, last */
 /* In the end no request may fail, so the copy has to stay. */
 static bool copy_serves(const struct node *copy)
 {
-	if (!copy->exists || !node_is_at_work(copy) || ini_of(copy)->refusal || copy->rep.fault)
+	if (!copy->exists || !node_is_at_work(copy) || ini_of(copy)->refusal || copy->rep.fault ||
+	    ini_of(copy)->move.done)
 		return false;
 	return !sim.final || (node_counts(copy) && !node_is_leaving(copy));
 }
@@ -26,6 +27,9 @@ void pool_attach(struct node *n, u32 group)
 		return;
 	trace("node %u: attaches group %u as node %u", n->id, group, front->id);
 	COUNT(attaches);
+	/* A machine has one device for a volume. */
+	if (group && (front == copy || client->client.awaits_device))
+		node_power_cut(client);
 	front->exists = true;
 	node_boot(front);
 	user_attach(front);
@@ -205,6 +209,8 @@ void pool_try(u32 group)
 		idle_writer_wakes(n);
 	else if (what < 55)
 		fence_if_idle(n);
+	else
+		move_try(n);
 	user_close(n);
 	final_converge("the members do not converge after a volume was quiet");
 }

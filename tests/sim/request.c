@@ -6,11 +6,13 @@
 /**
  * struct op - a request to one group, with what the oracle has to know about it
  * @via: the node that gets it
+ * @at: NULL, or the copy whose disk still has this read, although the device has moved
  * @floor: order_floor() at the start of a read
  * @token, @session: the machine's right to write at that time, in the group and in the root
  * @lost: no member had all of the data when the read began, or when another member failed it
  * @doomed: why it must not succeed, or NULL
  * @shut_out: it began after pool_shuts_out()
+ * @held, @direct: it waits in the cache; it has passed the gate
  * @turn: 0, or its place in the queue to the worker of a group that borrows
  * @since: when it was handed to its group, or NEVER
  * @near, @near_life: the read of this machine's copy of a shard, and the life of that
@@ -19,7 +21,7 @@
 struct op {
 	struct raftblk_req req;		/* first */
 	struct list_head link;
-	struct node *via;
+	struct node *via, *at;
 	u64 id;
 	u64 invoked;
 	u64 floor;
@@ -31,6 +33,7 @@ struct op {
 	bool lost;
 	const char *doomed;
 	bool shut_out;
+	bool held, direct;
 	u64 turn, since;
 	struct disk_op *near;
 	u32 near_life;
@@ -54,6 +57,9 @@ void requests_gone(struct node *front)
 {
 	struct op *op, *next;
 
+	list_for_each_entry(op, &root_of(front)->ops, link)
+		if (op->at)
+			node_power_cut(op->at);
 	list_for_each_entry_safe(op, next, &root_of(front)->ops, link) {
 		if (front->stopping)
 			sim_fail("node %u: stopped without ending a request", front->id);
@@ -100,17 +106,25 @@ void request_refused(struct node *via, u64 ctx)
 			op->lost |= lost_is_any(via->group, op->req.sector, op->req.nsect);
 }
 
-/* The queue keeps its order, however late the worker is. */
-static void worker_takes(struct event *ev)
+/* The queue keeps its order, however late the worker is.  Return false if it is empty. */
+static bool take_next(struct node *via)
 {
 	struct op *op = NULL, *other;
 
-	list_for_each_entry(other, &root_of(ev->node)->ops, link)
-		if (other->via == ev->node && other->turn && (!op || other->turn < op->turn))
+	list_for_each_entry(other, &root_of(via)->ops, link)
+		if (other->via == via && other->turn && (!op || other->turn < op->turn))
 			op = other;
+	if (!op)
+		return false;
 	op->turn = 0;
-	op->via->nr_io--;
-	raftblk_ini_submit(ini_of(op->via), node_now(op->via), &op->req);
+	via->nr_io--;
+	raftblk_ini_submit(ini_of(via), node_now(via), &op->req);
+	return true;
+}
+
+static void worker_takes(struct event *ev)
+{
+	take_next(ev->node);
 	node_run(ev->node);
 }
 
@@ -141,6 +155,45 @@ static void submit(struct op *op)
 	}
 }
 
+/* A payload ends with its node here, so the client gets a copy of each. */
+void requests_move(struct node *from, struct node *to)
+{
+	struct raftblk_payload *p;
+	struct op *op;
+
+	while (take_next(from))
+		;
+	list_for_each_entry(op, &root_of(from)->ops, link) {
+		op->via = to;
+		op->at = op->direct || op->req.state == RAFTBLK_REQ_READING ? from : NULL;
+		from->nr_io -= op->held;
+		to->nr_io += op->held || op->at;
+		p = op->req.payload;
+		if (!p)
+			continue;
+		op->req.payload = payload_new(&to->payloads, p->bytes);
+		memcpy(op->req.payload->data, p->data, p->bytes);
+		payload_put(p);
+	}
+}
+
+static void read_follows_device(struct op *op)
+{
+	op->at = NULL;
+	op->direct = false;
+	op->via->nr_io--;
+	submit(op);
+}
+
+void requests_leave_disk(struct node *copy)
+{
+	struct op *op;
+
+	list_for_each_entry(op, &root_of(copy)->ops, link)
+		if (op->at == copy)
+			read_follows_device(op);
+}
+
 /* As dev/cache.c.  Return false if the request is held, or has failed. */
 static bool passes_cache(struct op *op)
 {
@@ -154,7 +207,8 @@ static bool passes_cache(struct op *op)
 	if (way == RAFTBLK_WRITEBACK_HOLD && op->req.nsect)
 		op->id ? COUNT(writes_held) : COUNT(reads_held);
 	/* Its node outlives it, as with raftblk_blk_drain(). */
-	via->nr_io += way == RAFTBLK_WRITEBACK_HOLD;
+	op->held = way == RAFTBLK_WRITEBACK_HOLD;
+	via->nr_io += op->held;
 	if (way == RAFTBLK_WRITEBACK_FAIL)
 		refuse(op, -EIO);
 	return way == RAFTBLK_WRITEBACK_PASS || way == RAFTBLK_WRITEBACK_CACHE;
@@ -197,6 +251,10 @@ static void read_direct_ends(struct op *op, bool counts)
 {
 	struct node *via = op->via;
 
+	if (op->at && !counts)
+		return read_follows_device(op);
+	via->nr_io -= !!op->at;
+	op->direct = false;
 	op->near = NULL;
 	via->nr_io -= node_in_shard(via);
 	if (counts) {
@@ -260,6 +318,7 @@ static bool read_direct(struct op *op)
 	op->freed = n->once.freed;
 	dop = io_new(n, DISK_READ, op->req.nsect * SECTOR, read_direct_done);
 	dop->ptr = op;
+	op->direct = true;
 	n->direct_busy++;
 	if (node_in_shard(n)) {
 		op->near = dop;
@@ -386,12 +445,13 @@ static bool is_cut_off(const struct node *n)
 	       (machine_of(n)->cache.on && machine_of(n)->cache.lost);
 }
 
-/* Only a writer holds a pool's copy in place.  A reader loses it, as on a plain volume. */
+/* Without the feature, only a writer holds a pool's copy in place.  A reader loses it. */
 static bool reads_replaced_copy(const struct op *op)
 {
 	const struct node *n = op->via;
 
-	return !op->id && node_in_pool(n) && !n->is_client && check_has_left(n->group, n->id);
+	return !op->id && node_in_pool(n) && !n->is_client && check_has_left(n->group, n->id) &&
+	       !(ini_of(n)->features & RAFTBLK_FEATURE_DEVICES);
 }
 
 /* Without a fence, the list of the shard's leader decides.  It may have missed the removal. */
@@ -526,6 +586,7 @@ static void cached_done(struct op *write)
 	raftblk_writeback_end(&machine_of(write->via)->cache, &write->item, &released);
 	list_for_each_entry_safe(op, next, &released, item.link) {
 		sim_post(0, held_is_gone, op->via, NULL)->life = op->via->life;
+		op->held = false;
 		write->req.status ? refuse(op, -EIO) : submit(op);
 	}
 }
@@ -534,6 +595,8 @@ void user_done(struct node *n, struct raftblk_req *req)
 {
 	struct op *op = (struct op *)req;
 
+	if (req->status == -EAGAIN && op->at)
+		return read_follows_device(op);
 	if (req->op == RAFTBLK_REQ_FLUSH)
 		flush_done(op);
 	else

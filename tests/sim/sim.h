@@ -124,6 +124,7 @@ u32 pairs_print(const struct counters *sum);
 	X(writes_cached) X(cached_lost) X(flushes_done) X(flushes_failed) X(reads_held) X(writes_held) \
 	X(closes_held) X(reads_near) \
 	X(attaches) X(requests_to_copies) X(requests_of_bare) X(requests_shut_out) X(pool_wakes) \
+	X(device_moves) X(writers_moved) X(rights_inherited) X(reads_of_own_copy) \
 	X(lasting_cuts) X(deep_queues) X(lock_storms) X(vain_opens) \
 	X(log_pauses) X(log_pauses_quiet) X(log_pauses_expired) X(calm_writes_paused) \
 	X(snapshots_asked) X(snapshots_made) X(snapshots_of_two) X(images_counted) \
@@ -137,7 +138,7 @@ u32 pairs_print(const struct counters *sum);
 	"log_pauses log_pauses_quiet log_pauses_expired calm_writes_paused snapshots_asked " \
 	"snapshots_made snapshots_of_two images_counted images_refused clones_of_one " \
 	"clones_of_two clones_of_three backups_full backups_of_changes backups_refused " \
-	"backup_spared backup_mended"
+	"backup_spared backup_mended device_moves writers_moved rights_inherited reads_of_own_copy"
 
 struct counters {
 #define X(name) u64 name;
@@ -532,6 +533,10 @@ struct node {
 	u64 told_size;		/* size of the volume when its disk was formatted */
 	struct flood flood[RAFTBLK_MAX_MEMBERS];
 
+	/* move.c */
+	u32 moves_in;		/* 0, or the life in which its device was to move */
+	u64 inherited;		/* of a client: 0, or the token that it took from its member */
+
 	/* once.c */
 	struct raftblk_places places;
 	void *places_memory;
@@ -673,6 +678,21 @@ bool device_serve(struct node *n);
 void device_spread(struct node *root);
 /* Where on the device is this sector of a group? */
 u64 device_sector(u32 group, u64 sector);
+
+/* ---- move.c: a device moves from a pool's copy to its machine's client ---- */
+
+/* Move the device soon, if @n has one and asks for that. */
+void move_watch(struct node *n);
+/* As tend: free or restart @copy only when its device has moved. */
+bool move_is_awaited(const struct node *copy);
+void move_boot(struct node *n);
+/* A writer and a reader must get no error, whatever happens to their machine's copy. */
+void move_try(struct node *n);
+/* In request.c and tool.c */
+void requests_move(struct node *from, struct node *to);
+void requests_leave_disk(struct node *copy);
+/* Return false if no machine can take the copy. */
+bool tool_replace(struct node *old);
 
 /* ---- chunk.c: version map and chunks ---- */
 

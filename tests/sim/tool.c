@@ -247,7 +247,7 @@ static void join(struct node *n, u32 replaces)
 	}
 }
 
-static void move(struct node *old)
+static void replace(struct node *old)
 {
 	struct node *new = copy_any(old->group, false);
 
@@ -255,6 +255,28 @@ static void move(struct node *old)
 	join(new, old->id);
 	AWAIT(check_has_left(old->group, old->id), "the move of a copy");
 	COUNT(copies_moved);
+}
+
+bool tool_replace(struct node *old)
+{
+	const struct node *n;
+	bool room = false;
+
+	for_each_member(n, old->group) {
+		if (!node_counts(root_of(n)) || machine_of(n)->leaving)
+			return false;
+		room |= !n->exists;
+	}
+	if (room)
+		replace(old);
+	return room;
+}
+
+static void move(struct node *old)
+{
+	replace(old);
+	for (u32 i = 0; i < 10 && move_is_awaited(old); i++)
+		tool_pass(ELECTION);
 	node_wipe(old);
 }
 

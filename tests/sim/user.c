@@ -56,6 +56,7 @@ void user_node_down(struct node *down)
 	struct node *n = root_of(down);
 
 	asks_gone(down);
+	requests_leave_disk(down);
 	if (down != front_of(n))
 		return;
 	if (down->stopping && n->opening)

@@ -16,11 +16,13 @@
  * struct right - that of one member or client
  * @token: 0, or the token with which it may write
  * @unfence_of: the newest fence that somebody wants lifted
+ * @heir: 0, or the machine that has inherited a right of this member
  */
 struct right {
 	u64 token;
 	u64 fenced_at;
 	u64 unfence_of;
+	u32 heir;
 };
 
 /**
@@ -133,13 +135,34 @@ static void commit_access(u32 group, u64 index, u32 what, u32 id)
 	sim.count->rows_forgotten += what == RAFTBLK_ACCESS_FORGET;
 }
 
+/* Return the node that may write with @token, or 0. */
+static u32 holder_of(u32 group, u64 token)
+{
+	u32 id = check_committed_entry(group, token)->sector, heir = right_of(group, id)->heir;
+
+	return right_of(group, id)->token == token ? id : right_of(group, heir)->token == token ? heir : 0;
+}
+
+static void commit_inherit(u32 group, u64 index, u32 heir, u64 token)
+{
+	u32 id = holder_of(group, token);
+	const struct node *n = node_in(group, id);
+
+	if (!id || raftblk_is_client(id) || right_of(group, heir)->fenced_at ||
+	    (n && heir != RAFTBLK_MACHINE_IDS + root_of(n)->id))
+		LOST("entry %llu gives node %u a right that it must not get", (unsigned long long)index, heir);
+	COUNT(rights_inherited);
+	right_of(group, id)->token = 0;
+	right_of(group, id)->heir = heir;
+	right_of(group, heir)->token = token;
+}
+
 static void commit_write(u32 group, u64 index, const struct raftblk_entry *e)
 {
 	const struct raftblk_entry *grant = e->token && e->token < index ?
 					    check_committed_entry(group, e->token) : NULL;
 
-	if (!grant || raftblk_entry_is_data(grant) ||
-	    right_of(group, (u32)grant->sector)->token != e->token)
+	if (!grant || raftblk_entry_is_data(grant) || !holder_of(group, e->token))
 		LOST("entry %llu is committed with token %llu, with which nobody may write",
 		     (unsigned long long)index, (unsigned long long)e->token);
 	sim.count->writes_shared += model[group].shared;
@@ -162,6 +185,8 @@ void writers_commit(u32 group, u64 index, const struct raftblk_entry *e)
 
 	if (e->op == RAFTBLK_OP_OWNER)
 		commit_open(group, index, e->sector, true);
+	else if (e->op == RAFTBLK_OP_ACCESS && e->sector >> 32 == RAFTBLK_ACCESS_INHERIT)
+		commit_inherit(group, index, (u32)e->sector, e->token);
 	else if (e->op == RAFTBLK_OP_ACCESS)
 		commit_access(group, index, e->sector >> 32, (u32)e->sector);
 	else if (raftblk_entry_is_data(e))
@@ -197,7 +222,7 @@ void writers_check_read(const struct node *n, u64 token, u64 seen)
 {
 	u64 i;
 
-	if (!token || right_of(n->group, n->id)->token == token)
+	if (!token || holder_of(n->group, token))
 		return;
 	for (i = token + 1; i < seen; i++) {
 		const struct raftblk_entry *e = check_committed_entry(n->group, i);

@@ -99,6 +99,11 @@ static void row_end(struct raftblk_writers *t, struct raftblk_writer *w, u64 ind
 		t->owner = (struct raftblk_owner){ 0, index };
 }
 
+static void row_remove(struct raftblk_writers *t, struct raftblk_writer *w)
+{
+	memmove(w, w + 1, (t->row + --t->nr - w) * sizeof(*w));
+}
+
 static void rows_end_but(struct raftblk_writers *t, u32 node, u64 index)
 {
 	struct raftblk_writer *w;
@@ -135,6 +140,22 @@ static void step_unshare(struct raftblk_writers *t, u32 node, u64 index)
 						  (struct raftblk_owner){ 0, index };
 }
 
+/* Token and count stay.  The new version stops the writes that the member has sent. */
+static void step_inherit(struct raftblk_writers *t, u32 node, u64 token, u64 index)
+{
+	const struct raftblk_writer *old = raftblk_writers_find(t, node);
+	struct raftblk_writer *w = t->row + row_with_token(t, token);
+
+	if (!node || w == t->row + t->nr || w == old || raftblk_writer_is_banned(old))
+		return;
+	if (t->owner.node == w->node)
+		t->owner.node = node;
+	w->node = node;
+	w->version = index;
+	if (old->node)
+		row_remove(t, t->row + (old - t->row));
+}
+
 static void step_row(struct raftblk_writers *t, struct raftblk_writer *w, u32 what, u64 nonce,
 		     u64 index)
 {
@@ -158,7 +179,7 @@ static void step_row(struct raftblk_writers *t, struct raftblk_writer *w, u32 wh
 		break;
 	case RAFTBLK_ACCESS_FORGET:
 		row_end(t, w, index);
-		memmove(w, w + 1, (t->row + --t->nr - w) * sizeof(*w));
+		row_remove(t, w);
 		break;
 	}
 }
@@ -172,6 +193,8 @@ static void step_access(struct raftblk_writers *t, u32 what, u32 node, u64 nonce
 		t->owner.node = 0;	/* the token stays, because no lower one may write */
 	} else if (what == RAFTBLK_ACCESS_UNSHARE) {
 		step_unshare(t, node, index);
+	} else if (what == RAFTBLK_ACCESS_INHERIT) {
+		step_inherit(t, node, nonce, index);
 	} else {
 		w = row_for(t, node);
 		if (w)

@@ -53,6 +53,30 @@ void raftblk_client_init(struct raftblk_client *c, const struct raftblk_super *s
 	c->config = *peers;
 }
 
+void raftblk_client_await_device(struct raftblk_client *c)
+{
+	c->awaits_device = true;
+}
+
+void raftblk_client_inherit(struct raftblk_client *c, u64 now, struct raftblk_initiator *member)
+{
+	struct raftblk_initiator *ini = &c->ini;
+
+	raftblk_ini_wake(member, now);
+	raftblk_ini_stir(ini, now);
+	ini->size = max(ini->size, member->size);
+	ini->told_size = member->told_size;
+	ini->features |= member->features;
+	ini->writeback = member->writeback;
+	/* The time-out may have been set only on this machine. */
+	settings_take(c, member->config);
+	raftblk_ini_set_io_timeout(ini, now, member->params.io_timeout_ns);
+	if (c->config.index > member->config->index)
+		settings_take(c, &c->config);
+	raftblk_ini_move(ini, member);
+	c->awaits_device = false;
+}
+
 /* ---- views ---- */
 
 /* Turn a set of members of @from into the same set of members of @to. */
@@ -148,6 +172,8 @@ static void receive_view(struct raftblk_client *c, const struct raftblk_msg *m)
 		raftblk_ini_event(&c->ini, RAFTBLK_EVENT_REFUSED, m->from, RAFTBLK_DOUBT_CONFIG);
 		return;
 	}
+	if (raftblk_ini_in_pool(&c->ini) && RAFTBLK_MACHINE_IDS + m->from == c->ini.id)
+		c->ini.read.near = m->view.follows ? m->from : 0;
 	/* The device can be read although the link to the leader is cut. */
 	if (c->ini.borrows && m->view.follows && !leads) {
 		raftblk_ini_event(&c->ini, RAFTBLK_EVENT_LEADER, m->view.follows, m->term);
@@ -304,6 +330,8 @@ bool raftblk_client_next(struct raftblk_client *c, u64 now, u32 ready, struct ra
 				      ini->removed);
 	if (raftblk_ini_next(ini, a) || raftblk_event_next(ini, a))
 		return true;
+	if (c->awaits_device)
+		return false;
 	route.wish = raftblk_owner_wish(ini);
 	route.holding = raftblk_owner_insists(ini);
 	a->type = RAFTBLK_ACT_SEND;

@@ -18,6 +18,7 @@
  * @search_at: when to raise ini.searches, if no leader answers until then; 0: one answers
  * @quorum_reads, @rate_min, @rate_max: a client takes and shows these settings, to no effect
  * @stored: the settings that the configuration had last
+ * @awaits_device: see raftblk_client_await_device()
  * @incoming: work space
  */
 struct raftblk_client {
@@ -40,6 +41,7 @@ struct raftblk_client {
 		u32 io_timeout_ms;
 		bool quorum_reads;
 	} stored;
+	bool awaits_device;
 	struct raftblk_config incoming;
 };
 
@@ -50,6 +52,18 @@ void raftblk_client_init(struct raftblk_client *c, const struct raftblk_super *s
 			 const struct raftblk_config *peers, const struct raftblk_disk_view *view,
 			 const struct raftblk_ini_params *params,
 			 const struct raftblk_payload_ops *ops, u64 now, u64 life);
+
+/*
+ * Before the first action: send no wish until raftblk_client_inherit().  The machine may have the
+ * member's right already, and a client without an opener would give it back.
+ */
+void raftblk_client_await_device(struct raftblk_client *c);
+
+/*
+ * Take the device of this machine's @member, with its opens, requests and right to write.  @c has
+ * none of these.  Reads that are at the member's disk end there with -EAGAIN; submit them again.
+ */
+void raftblk_client_inherit(struct raftblk_client *c, u64 now, struct raftblk_initiator *member);
 
 /* The connection for data to @id is new.  Call this before anything is received on it. */
 void raftblk_client_view_due(struct raftblk_client *c, u32 id);

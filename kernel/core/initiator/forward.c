@@ -185,6 +185,12 @@ static bool open_shares(const struct raftblk_initiator *ini)
 	       raftblk_first_open(ini)->shared;
 }
 
+static u64 wish_nonce(const struct raftblk_initiator *ini, enum raftblk_wish_kind wish)
+{
+	return ini->owner.nonce && wish != RAFTBLK_WISH_INHERIT ? ini->owner.nonce :
+								  ini->stream.row.nonce;
+}
+
 static bool wish_poll(struct raftblk_initiator *ini, const struct raftblk_route *route, u32 ready,
 		      struct raftblk_msg *m)
 {
@@ -199,7 +205,7 @@ static bool wish_poll(struct raftblk_initiator *ini, const struct raftblk_route 
 		m->wish = (struct raftblk_msg_wish){
 			.kind = route->wish,
 			.version = ini->stream.row.version,
-			.nonce = ini->owner.nonce ?: ini->stream.row.nonce,
+			.nonce = wish_nonce(ini, route->wish),
 			.echo = f->clock,
 			.blind = ini->owner.blind,
 			.holding = route->holding,
@@ -279,6 +285,7 @@ static bool submit_poll(struct raftblk_initiator *ini, const struct raftblk_rout
 static bool get_poll(struct raftblk_initiator *ini, const struct raftblk_route *route, u32 ready,
 		     struct raftblk_msg *m)
 {
+	int near = ini->read.near ? raftblk_config_find(ini->config, ini->read.near) : -1;
 	int slot = raftblk_helper_slot(ini);
 	struct raftblk_req *req;
 
@@ -287,6 +294,9 @@ static bool get_poll(struct raftblk_initiator *ini, const struct raftblk_route *
 	req = slot >= 0 && ready & (1U << slot) ? raftblk_get_next(ini) : NULL;
 	if (!req)
 		return false;
+	/* If this machine's copy does not answer, the leader gets the next attempt. */
+	if (req->asks == 1 && near >= 0 && ready & (1U << near))
+		slot = near;
 	msg_begin(ini, route, m, RAFTBLK_MSG_GET, slot);
 	m->ctx = req->round;
 	m->get = (struct raftblk_msg_get){ req->sector, ini->owner.token, req->nsect };
@@ -325,6 +335,11 @@ void raftblk_receive_progress(struct raftblk_initiator *ini, const struct raftbl
 		raftblk_stream_rewind(ini);
 	/* The row is committed, so it counts no matter who leads now. */
 	raftblk_writer_decode(&row, m->body);
+	if (!raftblk_move_heeds(ini, &row, m->ctx))
+		return;
+	/* Nobody has answered reads with a token that was not this client's yet. */
+	if (raftblk_row_is_moving(ini) && row.node == ini->id)
+		raftblk_gets_again(ini);
 	raftblk_stream_shared(ini, m->progress.shared, m->index);
 	if (raftblk_stream_learn(ini, &row, m->index, m->progress.owner))
 		raftblk_stream_begin(ini);

@@ -44,8 +44,10 @@ void raftblk_ini_receive(struct raftblk_initiator *ini, struct raftblk_msg *m)
 void raftblk_ini_remove(struct raftblk_initiator *ini, enum raftblk_event_kind why, u64 index)
 {
 	ini->removed = true;
-	ini->refusal = -EIO;
 	raftblk_ini_event(ini, why, 0, index);
+	if (ini->move.wanted)
+		return;
+	ini->refusal = -EIO;
 	/* Requests that wait here could never complete. */
 	raftblk_requests_end(ini, -EIO);
 	raftblk_opens_end(ini, -EPERM, 0);

@@ -72,11 +72,12 @@ struct raftblk_initiator {
 	u8 zero_shift[RAFTBLK_ZERO_KINDS];	/* client.c, replica/apply/zeroes.c */
 
 	struct raftblk_ownership owner;		/* open.c, replica/common/legacy.c */
-	struct raftblk_writes write;		/* request.c, write.c */
+	struct raftblk_writes write;		/* move.c, request.c, write.c */
 	struct raftblk_stream stream;		/* write.c, replica/common/legacy.c */
 	struct raftblk_reads read;
-	struct list_head done;			/* request.c */
+	struct list_head done;			/* move.c, request.c */
 	struct raftblk_forward forward;		/* forward.c */
+	struct raftblk_move move;		/* move.c */
 	struct raftblk_events events;		/* initiator.c */
 	struct raftblk_roster roster;		/* initiator.c, client.c, replica/common/roster.c */
 };
@@ -143,6 +144,27 @@ static inline bool raftblk_ini_in_pool(const struct raftblk_initiator *ini)
 	return ini->borrows && !ini->shard;
 }
 
+/* Do the devices of this volume outlive their copies? */
+static inline bool raftblk_ini_may_move(const struct raftblk_initiator *ini)
+{
+	return raftblk_ini_in_pool(ini) && ini->features & RAFTBLK_FEATURE_DEVICES;
+}
+
+/* Does this member's device wait for raftblk_client_inherit()? */
+static inline bool raftblk_move_is_due(const struct raftblk_initiator *ini)
+{
+	return ini->move.wanted && !ini->move.done && !ini->refusal;
+}
+
+/* Has the device moved, while the table still has its right under the member's id? */
+static inline bool raftblk_row_is_moving(const struct raftblk_initiator *ini)
+{
+	const struct raftblk_writer *row = &ini->stream.row;
+
+	return (ini->of_client ? row->node != ini->id : row->token == ini->move.token) &&
+	       raftblk_writer_writes(row);
+}
+
 /* Where to reach member @m.  In a pool, that follows its machine. */
 static inline const struct raftblk_addr *raftblk_ini_address(const struct raftblk_initiator *ini,
 							     const struct raftblk_member *m)
@@ -204,6 +226,8 @@ void raftblk_ini_sees(struct raftblk_initiator *ini, u64 now, bool all);
 bool raftblk_ini_is_stalled(const struct raftblk_initiator *ini);
 /* Set params.io_timeout_ns.  For requests that wait already, the time counts from @now. */
 void raftblk_ini_set_io_timeout(struct raftblk_initiator *ini, u64 now, u64 timeout_ns);
+/* Before a member's first action: its device had moved in an earlier life, with this move.token. */
+void raftblk_move_recall(struct raftblk_initiator *ini, u64 token);
 /* Set params.look_ns. */
 void raftblk_ini_set_look(struct raftblk_initiator *ini, u64 look_ns);
 /* Has a leader answered the wishes of this machine lately? */
@@ -292,6 +316,10 @@ bool raftblk_forward_poll(struct raftblk_initiator *ini, const struct raftblk_ro
 			  u32 ready, struct raftblk_msg *m);
 /* Is the right being given back, to a leader that answers? */
 bool raftblk_forward_closes(const struct raftblk_initiator *ini);
+
+/* move.c */
+/* Set move.wanted, if the volume allows that. */
+void raftblk_move_want(struct raftblk_initiator *ini, bool wanted);
 
 /* read.c */
 /* Return the place of the follower that reads for this machine, or -1. */

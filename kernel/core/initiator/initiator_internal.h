@@ -16,6 +16,7 @@ static inline bool raftblk_was_rescued(const struct raftblk_initiator *ini, u64 
 
 /* open.c */
 void raftblk_owner_init(struct raftblk_initiator *ini);
+void raftblk_owner_move(struct raftblk_initiator *to, struct raftblk_initiator *from);
 void raftblk_confirm_end(struct raftblk_initiator *ini, int status);
 
 /* request.c */
@@ -29,12 +30,20 @@ void raftblk_writes_end(struct raftblk_initiator *ini, int status);
 void raftblk_stream_rewind(struct raftblk_initiator *ini);
 /* Send no more writes until the row has a new version. */
 void raftblk_stream_renew(struct raftblk_initiator *ini);
+void raftblk_stream_move(struct raftblk_initiator *to, const struct raftblk_initiator *from);
 void raftblk_numbered_expire(struct raftblk_initiator *ini);
 
 /* forward.c */
 bool raftblk_forward_sleeps(struct raftblk_initiator *ini, enum raftblk_wish_kind wish,
 			    bool watches);
 void raftblk_receive_progress(struct raftblk_initiator *ini, const struct raftblk_msg *m);
+
+/* move.c */
+/* The committed @row of this node has no token.  Return true if the right may live on. */
+bool raftblk_move_sees_row_gone(struct raftblk_initiator *ini, const struct raftblk_writer *row);
+void raftblk_ini_move(struct raftblk_initiator *to, struct raftblk_initiator *from);
+bool raftblk_move_heeds(const struct raftblk_initiator *ini, const struct raftblk_writer *row,
+			u64 nonce);
 
 /* read.c */
 void raftblk_gets_again(struct raftblk_initiator *ini);

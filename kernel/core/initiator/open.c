@@ -28,6 +28,24 @@ void raftblk_owner_is(struct raftblk_initiator *ini, struct raftblk_owner owner)
 	raftblk_ini_event(ini, RAFTBLK_EVENT_OWNER, owner.node, owner.token);
 }
 
+static void opens_move(struct list_head *into, struct list_head *list)
+{
+	while (!list_empty(list))
+		list_move_tail(list->next, into);
+}
+
+/* An open that waits begins again, because its entry would name the member. */
+void raftblk_owner_move(struct raftblk_initiator *to, struct raftblk_initiator *from)
+{
+	to->owner = from->owner;
+	to->owner.nonce = 0;
+	raftblk_owner_init(to);
+	opens_move(&to->owner.opens, &from->owner.opens);
+	opens_move(&to->owner.opened, &from->owner.opened);
+	from->owner = (struct raftblk_ownership){ .committed = to->owner.committed };
+	raftblk_owner_init(from);
+}
+
 /* ---- opening ---- */
 
 void raftblk_open_end(struct raftblk_initiator *ini, struct raftblk_open *open, int status,
@@ -136,6 +154,8 @@ void raftblk_opens_step(struct raftblk_initiator *ini, u64 life, bool may_take, 
 
 enum raftblk_wish_kind raftblk_owner_wish(const struct raftblk_initiator *ini)
 {
+	if (unlikely(raftblk_row_is_moving(ini)))
+		return RAFTBLK_WISH_INHERIT;
 	if (ini->owner.token)
 		return ini->stream.unsure ? RAFTBLK_WISH_RENEW : RAFTBLK_WISH_WRITE;
 	if (!list_empty(&ini->owner.opens))
@@ -146,6 +166,8 @@ enum raftblk_wish_kind raftblk_owner_wish(const struct raftblk_initiator *ini)
 
 bool raftblk_owner_insists(const struct raftblk_initiator *ini)
 {
+	if (raftblk_row_is_moving(ini))
+		return true;
 	return (ini->owner.token || ini->owner.nonce) && (ini->stream.shared || !ini->owner.yields);
 }
 

@@ -100,6 +100,19 @@ struct raftblk_stream {
 };
 
 /**
+ * struct raftblk_move - a member's device goes to its machine's client
+ * @wanted: the member has stopped, leaves, or has lost its row.  It reads no more for the device,
+ *	and requests wait instead of failing
+ * @done: the client has the device
+ * @token: the right that the client has taken along, perhaps in an earlier life of this member
+ */
+struct raftblk_move {
+	bool wanted;
+	bool done;
+	u64 token;
+};
+
+/**
  * struct raftblk_forward - the way to the leader
  * @leader, @term: the leader that has answered at @heard_at; 0: none
  * @clock: its clock in that answer
@@ -155,6 +168,7 @@ struct raftblk_writes {
  *	worker, or in state READING or BROKEN
  * @remote: another member reads for this machine
  * @helper: the follower that has offered to, at @helper_at
+ * @near: 0, or the peer that is this machine, if its copy follows the leader and can read
  * @blind_since: 0, or since when reads cannot be answered, for lack of a leader or a copy
  * @completed: how many reads have ended without an error
  */
@@ -166,6 +180,7 @@ struct raftblk_reads {
 	bool remote;		/* read.c */
 	u32 helper;		/* read.c */
 	u64 helper_at;		/* read.c */
+	u32 near;		/* client.c */
 	u64 blind_since;	/* request.c */
 	u64 completed;		/* request.c */
 };

@@ -138,8 +138,10 @@ bool raftblk_stream_learn(struct raftblk_initiator *ini, const struct raftblk_wr
 
 	if (index < s->index)
 		return false;
-	s->row = *row;
 	s->index = index;
+	if (!row->token && raftblk_move_sees_row_gone(ini, row))
+		return false;
+	s->row = *row;
 	if (!ini->owner.token)
 		return false;
 	/*
@@ -155,6 +157,13 @@ bool raftblk_stream_learn(struct raftblk_initiator *ini, const struct raftblk_wr
 void raftblk_stream_rewind(struct raftblk_initiator *ini)
 {
 	ini->stream.index = 0;
+}
+
+/* The client sends nothing until the row is its own.  That gives the row a new version. */
+void raftblk_stream_move(struct raftblk_initiator *to, const struct raftblk_initiator *from)
+{
+	to->stream = from->stream;
+	raftblk_stream_renew(to);
 }
 
 /* ---- writes that time out ---- */

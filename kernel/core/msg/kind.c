@@ -364,7 +364,7 @@ static const struct raftblk_msg_kind msg_kind[] = {
 	},
 	[RAFTBLK_MSG_WISH] = {
 		"WISH", CONTROL, .from_user = true,
-		FIELDS(UP_TO(wish.kind, status, RAFTBLK_WISH_CLOSE),
+		FIELDS(UP_TO(wish.kind, status, RAFTBLK_WISH_INHERIT),
 		       INDEX(wish.version, index),
 		       WORD(wish.nonce, ctx),
 		       WORD(wish.echo, sent_at),

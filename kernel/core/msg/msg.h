@@ -281,6 +281,7 @@ enum raftblk_wish_kind {
 	RAFTBLK_WISH_WRITE,	/* to go on writing */
 	RAFTBLK_WISH_RENEW,	/* that none of the writes that are on their way is appended */
 	RAFTBLK_WISH_CLOSE,	/* to give the right back */
+	RAFTBLK_WISH_INHERIT,	/* that a member's right goes to its machine */
 };
 
 /**

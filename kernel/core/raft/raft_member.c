@@ -310,6 +310,8 @@ static void raft_config_finish(struct raft *r, u64 now)
 		raft_step_aside(r, now);
 		return;
 	}
+	if (r->device.held_from && r->config.index >= r->device.held_from)
+		return;
 	r->incoming = r->config;
 	raftblk_config_finish(&r->incoming);
 	raft_propose_config(r, now, &r->incoming, &index);

@@ -296,6 +296,7 @@ struct raft_paxos {
  *	the owner is gone, else 0.  The next leader is told
  * @unsure: this witness leads, and is about to know whether the owner is gone
  * @waiting: bit i: config.member[i] is to replace a member that may have the device open
+ * @held_from: 0, or a joint configuration with this index or a higher one must not end yet
  */
 struct raft_device {
 	bool holding;
@@ -303,6 +304,7 @@ struct raft_device {
 	u64 gone;
 	bool unsure;
 	u32 waiting;
+	u64 held_from;
 };
 
 /**

@@ -64,6 +64,8 @@ static void track_other(struct raftblk_replica *rep, const struct raftblk_entry 
 	if (ends_shared_writing(rep, e))
 		raftblk_replica_event(rep, RAFTBLK_EVENT_OWNER, 0, rep->followed);
 	raftblk_stream_shared(&rep->ini, rep->writers.shared, rep->followed);
+	if (e->op == RAFTBLK_OP_ACCESS && e->sector >> 32 == RAFTBLK_ACCESS_INHERIT)
+		raftblk_inherit_committed(rep);
 	if (e->op == RAFTBLK_OP_RESIZE)
 		track_resize(rep, e->sector);
 	if (e->op == RAFTBLK_OP_SECTIONS)

@@ -20,6 +20,7 @@ void raftblk_replica_tick(struct raftblk_replica *rep, u64 now)
 static void replica_leave(struct raftblk_replica *rep, enum raftblk_event_kind why)
 {
 	raft_remove(&rep->raft, rep->now);
+	raftblk_move_want(&rep->ini, why == RAFTBLK_EVENT_REMOVED);
 	raftblk_ini_remove(&rep->ini, why, rep->raft.config.index);
 	raftblk_replica_changes_end(rep, -EPERM);
 }

@@ -216,6 +216,7 @@ struct raftblk_replica {
 	struct raftblk_local_reads read;	/* io/read.c, detour.c */
 	struct raftblk_pull pull;		/* io/grant.c */
 	struct raftblk_near near;		/* io/near.c */
+	struct raftblk_inherited inherited;	/* io/inherit.c */
 	struct raftblk_senders senders;		/* io/senders.c, admit.c, detour.c */
 	struct raftblk_queue queue;		/* io/admit.c */
 	struct raftblk_reads_served served;	/* io/remote.c */

@@ -104,12 +104,15 @@ void raftblk_replica_exit(struct raftblk_replica *rep)
 	raftblk_log_exit(&rep->log);
 }
 
-/* This member has stopped, or has had a fault.  End everything that waits. */
+/* This member has stopped, or has had a fault.  End everything that does not wait for a move. */
 void raftblk_replica_end_all(struct raftblk_replica *rep)
 {
 	int status = rep->fault ? -EIO : -ESHUTDOWN;
 
-	raftblk_ini_end_all(&rep->ini, status);
+	if (rep->ini.refusal)
+		raftblk_ini_end_all(&rep->ini, status);
+	else
+		raftblk_reads_take_back(rep);
 	raftblk_replica_changes_end(rep, status);
 	raftblk_verify_end(rep, status);
 	raftblk_queue_drop(rep);

@@ -3,6 +3,8 @@
 #ifndef RAFTBLK_COPY_H
 #define RAFTBLK_COPY_H
 
+#include <linux/percpu-refcount.h>
+
 #include "group.h"
 
 struct dentry;
@@ -48,7 +50,8 @@ struct raftblk_published_gate {
  *	there, or a slot was freed.  A direct read during which this changes is done again
  * @direct_begun: number of direct reads that are in flight or have succeeded
  * @direct_reads, @direct_read_bytes: number and size of direct reads that have succeeded
- * @borrowed: see raftblk_shards_borrow()
+ * @readers: keeps the lower device open for direct reads; @unread is completed after the last one
+ * @move: work that moves the device to a client
  * @replica: the state in the core
  * @paths: memory for @path and @log_path
  */
@@ -63,6 +66,9 @@ struct raftblk_copy {
 	u8 log_copy;
 	bool key_is_new;
 	struct dentry *debugfs;
+	struct percpu_ref readers;
+	struct completion unread;
+	struct work_struct move;
 
 	struct raftblk_lower *lower;
 	struct raftblk_entry *slot;
@@ -82,7 +88,6 @@ struct raftblk_copy {
 	atomic64_t direct_begun ____cacheline_aligned_in_smp;
 	atomic64_t direct_reads;
 	atomic64_t direct_read_bytes;
-	atomic_t borrowed;
 
 	struct raftblk_replica replica ____cacheline_aligned_in_smp;
 	char paths[];

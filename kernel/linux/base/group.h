@@ -10,12 +10,12 @@
  * Lock order:
  *	disk->open_mutex		held by the block layer while it opens or closes a disk
  *	  vol->admin
- *	  vol->lock, vol->cache_lock
  *	  raftblk_volumes_lock		table of groups, generation
+ *	  vol->lock, vol->cache_lock
  *	  grp->inbox_lock		tasks for the worker
  *	  grp->state_lock		grp->state
  *	  vol->cluster->lock		machines and keys
- * While one of the last five is held, no other lock is taken.  The worker takes no lock that
+ * While one of the last four is held, no other lock is taken.  The worker takes no lock that
  * somebody may hold while waiting for the worker.
  */
 #ifndef RAFTBLK_GROUP_H
@@ -49,6 +49,7 @@ struct task_struct;
 #define RAFTBLK_GRP_RESUMED	6	/* for the worker: the machine continues from a snapshot */
 #define RAFTBLK_GRP_ENDING	7	/* the worker ends when no I/O is left in flight */
 #define RAFTBLK_GRP_BARE	8	/* a copy in a pool that has no /dev/raftblkN so far */
+#define RAFTBLK_GRP_MOVING	9	/* its device is about to move to a client */
 
 /**
  * struct raftblk_group_ops - what a copy and a client do differently; see run/copy.c and client.c
@@ -91,7 +92,8 @@ struct raftblk_group_ops {
  * @down: work that takes the group down
  * @gone: completed when all is released except this struct
  * @flags: RAFTBLK_GRP_*
- * @vol: the volume.  A shard's copy finds it when it has read its superblock
+ * @vol: the volume.  A shard's copy finds it when it has read its superblock.  In a pool, it
+ *	changes if the device moves; the old one stays valid for as long as the group does
  * @shard: 0 for the volume's root
  * @label: name of the volume, with its pool or the number of the shard, for messages
  * @super: superblock as read at the start, or what a ticket says.  While the group is up, only

@@ -60,14 +60,20 @@ int raftblk_payload_pool_init(struct raftblk_payload_pool *pool, struct raftblk_
 	if (err)
 		return err;
 	pool->grp = grp;
+	refcount_set(&pool->users, 1);
 	mutex_init(&pool->tx_lock);
 	return reserve_init(&pool->tx, RAFTBLK_RESERVE_TX) ?:
 	       reserve_init(&pool->rx, RAFTBLK_RESERVE_RX);
 }
 
+void raftblk_payload_pool_hold(struct raftblk_payload_pool *pool)
+{
+	refcount_inc(&pool->users);
+}
+
 void raftblk_payload_pool_exit(struct raftblk_payload_pool *pool)
 {
-	if (!pool->grp)
+	if (!pool->grp || !refcount_dec_and_test(&pool->users))
 		return;
 	reserve_exit(&pool->tx);
 	reserve_exit(&pool->rx);
@@ -286,6 +292,7 @@ static bool tx_may_wait(struct raftblk_group *grp, const struct bio *bio)
 {
 	struct raftblk_state state;
 
+	grp = READ_ONCE(READ_ONCE(grp->vol)->heir) ?: grp;
 	raftblk_group_state(grp, &state);
 	return !(bio->bi_opf & REQ_NOWAIT) && !raftblk_state_fails_io(&state) &&
 	       !raftblk_group_is_stopped(grp);

@@ -72,6 +72,7 @@ struct raftblk_payload_reserve {
  * @waiting: number of requests that wait for memory
  */
 struct raftblk_payload_pool {
+	refcount_t users;
 	struct raftblk_group *grp;
 	struct raftblk_payload_reserve tx;
 	struct raftblk_payload_reserve rx;
@@ -87,6 +88,8 @@ void raftblk_payloads_destroy(void);
 /* @pool is zeroed.  Call raftblk_payload_pool_exit() even if this fails, or was not called. */
 int raftblk_payload_pool_init(struct raftblk_payload_pool *pool, struct raftblk_group *grp);
 void raftblk_payload_pool_exit(struct raftblk_payload_pool *pool);
+/* Let the pool outlive its group, until one more call of the function above. */
+void raftblk_payload_pool_hold(struct raftblk_payload_pool *pool);
 
 /* Does the group hold pages that others may need? */
 static inline bool raftblk_payload_pool_borrows(const struct raftblk_payload_pool *pool)

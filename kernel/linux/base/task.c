@@ -101,12 +101,10 @@ int raftblk_wait_post(struct raftblk_group *grp, struct raftblk_wait *wait)
 	return err;
 }
 
-int raftblk_wait_for(struct raftblk_group *grp, struct raftblk_wait *wait)
+int raftblk_wait_for(struct raftblk_wait *wait)
 {
-	int err = raftblk_wait_post(grp, wait);
-
-	if (err || !wait_for_completion_killable(&wait->done))
-		return err;
+	if (!wait_for_completion_killable(&wait->done))
+		return 0;
 	/* An answer that came before the signal counts, because it may have granted something. */
 	return atomic_xchg(&wait->over, true) ? 0 : -EINTR;
 }

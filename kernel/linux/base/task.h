@@ -45,20 +45,11 @@ struct raftblk_wait {
 	struct completion done;
 };
 
-/**
- * raftblk_wait_for() - send a request to the worker and wait for the answer
- *
- * Return: 0: the answer is there; -ESHUTDOWN: the volume is going down, and nothing was sent;
- * -EINTR: the task was killed, and must not read the answer.  The caller must call
- * raftblk_wait_put() in any case.
- */
-int raftblk_wait_for(struct raftblk_group *grp, struct raftblk_wait *wait);
-
-/*
- * Send a request without waiting.  Return 0 or -ESHUTDOWN.  The caller waits for
- * @wait->done and calls raftblk_wait_put().
- */
+/* Send a request.  Return 0 or -ESHUTDOWN.  The caller calls raftblk_wait_put() in any case. */
 int raftblk_wait_post(struct raftblk_group *grp, struct raftblk_wait *wait);
+
+/* Wait for its answer.  Return 0, or -EINTR: the task was killed, and must not read the answer. */
+int raftblk_wait_for(struct raftblk_wait *wait);
 
 /*
  * The worker calls this when the answer is complete.  Return false if the requester was killed:

@@ -31,6 +31,8 @@ void raftblk_volume_free(struct raftblk_volume *vol)
 		raftblk_group_put(vol->pool->root);
 	else
 		kvfree_sensitive(vol->cluster, sizeof(*vol->cluster));
+	if (vol->heir)
+		raftblk_group_put(vol->heir);
 	kfree(vol->disk);
 	kvfree(vol->cache);
 	kvfree(vol);
@@ -70,7 +72,7 @@ struct raftblk_copy *raftblk_shards_borrow(struct raftblk_volume *vol, u32 shard
 	*epoch = raftblk_device_epoch(&vol->device);
 	if (*epoch && vol->copy[shard - 1]) {
 		copy = raftblk_copy_of(vol->copy[shard - 1]);
-		atomic_inc(&copy->borrowed);
+		percpu_ref_get(&copy->readers);
 	}
 	spin_unlock(&vol->lock);
 	return copy;
@@ -78,7 +80,7 @@ struct raftblk_copy *raftblk_shards_borrow(struct raftblk_volume *vol, u32 shard
 
 void raftblk_shards_return(struct raftblk_copy *copy)
 {
-	atomic_dec_return_release(&copy->borrowed);	/* pairs with copy_end() */
+	percpu_ref_put(&copy->readers);
 }
 
 void raftblk_shards_kick(struct raftblk_volume *vol)

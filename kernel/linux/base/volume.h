@@ -20,16 +20,20 @@ struct raftblk_writeback;
 
 /**
  * struct raftblk_volume - is freed with its root, so a reference to that holds both
+ * @root: in a pool, it changes once if the device moves from a copy to a client; see run/move.c
  * @cluster: machines and keys
  * @pool: NULL, or the volume that has the catalog and the @cluster.  This holds a reference to it
  * @in_pool: in @pool->lent, under @pool->lock
  * @disk: the block device, see dev/blk.h
+ * @former: NULL, or the copy that was the root.  Requests may still use it, and its payload pool
+ * @moved_token: the right that the client has taken from @former, see raftblk_move_recall()
+ * @heir: NULL, or the client that has taken the device of this root.  This holds a reference to it
  * @minor: N of /dev/raftblkN
  * @shards: their number; 0 in a plain volume
  * @cache: NULL until the disk is first opened with cache=writeback
  * @cache_lock: protects @cache.  No other lock is taken under it
  * @admin: held while a copy comes into @copy or a volume into @lent, while a bare copy gets its
- *	device, and while the root begins to go down
+ *	device, while the device moves, and while the root begins to go down
  * @lock: protects the fields below.  No other lock of the module is taken under it
  * @device: the right to write to all shards, see device.h
  * @opener: waits while @device is opening
@@ -44,6 +48,9 @@ struct raftblk_volume {
 	struct raftblk_volume *pool;
 	struct list_head in_pool;
 	struct raftblk_gendisk *disk;
+	struct raftblk_group *former;
+	u64 moved_token;
+	struct raftblk_group *heir;
 	u32 minor;
 	u32 shards;
 	struct raftblk_writeback *cache;
@@ -57,6 +64,12 @@ struct raftblk_volume {
 	struct raftblk_group *client[RAFTBLK_MAX_SHARDS];
 	struct raftblk_group *copy[RAFTBLK_MAX_SHARDS];
 };
+
+/* To queue something at the root, call this and queue it within one RCU read-side section. */
+static inline struct raftblk_group *raftblk_volume_root(struct raftblk_volume *vol)
+{
+	return READ_ONCE(vol->root);
+}
 
 /* Return a volume for @root, or NULL if memory is short. */
 struct raftblk_volume *raftblk_volume_alloc(struct raftblk_group *root);

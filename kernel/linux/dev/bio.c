@@ -62,11 +62,11 @@ static u8 blk_op(const struct bio *bio)
  * Allocate a request for @bio, with a clone for @bdev.  If memory is short and the bio has
  * REQ_NOWAIT, end it and return NULL.
  */
-static struct raftblk_blk_req *blk_begin(struct raftblk_group *grp, struct block_device *bdev,
-					 struct bio *bio, bool first)
+static struct raftblk_blk_req *blk_begin(struct raftblk_volume *vol, struct raftblk_group *grp,
+					 struct block_device *bdev, struct bio *bio, bool first)
 {
 	gfp_t gfp = bio->bi_opf & REQ_NOWAIT ? GFP_NOWAIT : GFP_NOIO;
-	struct raftblk_gendisk *d = grp->vol->disk;
+	struct raftblk_gendisk *d = vol->disk;
 	struct bio *clone = bio_alloc_clone(bdev, bio, gfp, &d->requests[op_is_write(bio_op(bio))]);
 	struct raftblk_blk_req *br;
 
@@ -75,6 +75,7 @@ static struct raftblk_blk_req *blk_begin(struct raftblk_group *grp, struct block
 		return NULL;
 	}
 	br = container_of(clone, struct raftblk_blk_req, clone);
+	br->vol = vol;
 	br->grp = grp;
 	br->bio = bio;
 	br->charged = 0;
@@ -94,7 +95,7 @@ static struct raftblk_blk_req *blk_begin(struct raftblk_group *grp, struct block
 
 void raftblk_blk_end(struct raftblk_blk_req *br, blk_status_t status)
 {
-	struct raftblk_gendisk *d = br->grp->vol->disk;
+	struct raftblk_gendisk *d = br->vol->disk;
 	struct bio *bio = br->req.cached ? NULL : br->bio;
 
 	if (br->req.cached)
@@ -125,16 +126,25 @@ void raftblk_blk_fail(struct raftblk_blk_req *br)
 
 /* Requests to the worker */
 
+/* The caller is in an RCU read-side section.  Return the group that has got the request. */
+static struct raftblk_group *blk_enqueue(struct raftblk_blk_req *br)
+{
+	struct raftblk_group *grp = br->grp->shard ? br->grp : raftblk_volume_root(br->vol);
+
+	llist_add(&br->node, &grp->submitted);
+	return grp;
+}
+
 /*
  * The worker may end the request at once, and then the last reference to the volume may be dropped.
  * The volume is freed through RCU, so the kick can still use it.
  */
 void raftblk_blk_resume(struct raftblk_blk_req *br)
 {
-	struct raftblk_group *grp = br->grp;
+	struct raftblk_group *grp;
 
 	rcu_read_lock();
-	llist_add(&br->node, &grp->submitted);
+	grp = blk_enqueue(br);
 	raftblk_blk_hurry(grp);
 	raftblk_group_kick(grp);
 	rcu_read_unlock();
@@ -148,7 +158,7 @@ void raftblk_blk_resume(struct raftblk_blk_req *br)
  */
 bool raftblk_blk_charge(struct raftblk_blk_req *br, u32 bytes)
 {
-	struct raftblk_gendisk *d = br->grp->vol->disk;
+	struct raftblk_gendisk *d = br->vol->disk;
 	s64 charged = atomic64_read(&d->charged);
 
 	do {
@@ -166,7 +176,7 @@ bool raftblk_blk_charge(struct raftblk_blk_req *br, u32 bytes)
 static bool blk_prepare(struct raftblk_blk_req *br)
 {
 	bool write = br->req.op == RAFTBLK_OP_WRITE;
-	struct raftblk_gendisk *d = br->grp->vol->disk;
+	struct raftblk_gendisk *d = br->vol->disk;
 	u32 bytes = br->req.op == RAFTBLK_REQ_READ ? CHARGE_MIN :
 		    clamp_t(u32, PAGE_ALIGN(br->req.nsect << SECTOR_SHIFT), CHARGE_MIN, CHARGE_MAX);
 
@@ -264,47 +274,64 @@ void raftblk_blk_kick(struct raftblk_group *grp)
 }
 
 /* The barrier in atomic_add_return() pairs with worker_sleep(). */
-void raftblk_blk_queue(struct raftblk_blk_req *br)
+struct raftblk_group *raftblk_blk_queue(struct raftblk_blk_req *br)
 {
 	bool gathers = br->req.op == RAFTBLK_OP_WRITE && !op_is_flush(br->bio->bi_opf) &&
 		       br->req.nsect < GATHER_BYTES >> SECTOR_SHIFT;
-	struct raftblk_group *grp = br->grp;
+	struct raftblk_group *grp;
 
-	llist_add(&br->node, &grp->submitted);
+	rcu_read_lock();
+	grp = blk_enqueue(br);
+	rcu_read_unlock();
 	atomic_add_return(gathers ? 1 : GATHER_DUE, &grp->gathered);
+	return grp;
+}
+
+static void blk_to_worker(struct raftblk_blk_req *br)
+{
+	br->since = raftblk_now();
+	if (!blk_prepare(br))
+		raftblk_blk_end(br, br->bio->bi_opf & REQ_NOWAIT ? BLK_STS_AGAIN : BLK_STS_IOERR);
+	else if (br->req.op == RAFTBLK_REQ_READ || !raftblk_cache_takes(br))
+		raftblk_blk_kick(raftblk_blk_queue(br));
 }
 
 static void blk_to_group(struct raftblk_blk_req *br)
 {
-	bool read = br->req.op == RAFTBLK_REQ_READ;
-	struct raftblk_group *grp = br->grp;
-
-	if (read && (raftblk_cache_takes(br) || raftblk_direct_read(br)))
-		return;
-	br->since = raftblk_now();
-	if (!blk_prepare(br)) {
-		raftblk_blk_end(br, br->bio->bi_opf & REQ_NOWAIT ? BLK_STS_AGAIN : BLK_STS_IOERR);
-	} else if (read || !raftblk_cache_takes(br)) {
-		raftblk_blk_queue(br);
-		raftblk_blk_kick(grp);
-	}
+	if (br->req.op != RAFTBLK_REQ_READ ||
+	    !(raftblk_cache_takes(br) || (br->grp->shard && raftblk_direct_read(br))))
+		blk_to_worker(br);
 }
 
 /* The ways of a bio, one for each kind of volume */
 
-static void blk_to_copy(struct raftblk_volume *vol, struct bio *bio)
+/* Return false if the device has moved, and the copy has ended. */
+static bool blk_read_copy(struct raftblk_volume *vol, struct raftblk_copy *copy, struct bio *bio)
 {
-	struct block_device *lower = raftblk_lower_bdev(raftblk_copy_of(vol->root));
-	struct raftblk_blk_req *br = blk_begin(vol->root, lower, bio, true);
+	struct raftblk_blk_req *br;
 
+	if (!percpu_ref_tryget_live(&copy->readers))
+		return false;
+	br = blk_begin(vol, &copy->grp, raftblk_lower_bdev(copy), bio, true);
+	if (br && raftblk_cache_takes(br))
+		br = NULL;
+	if (br && raftblk_direct_read(br))
+		return true;
+	percpu_ref_put(&copy->readers);
 	if (br)
-		blk_to_group(br);
+		blk_to_worker(br);
+	return true;
 }
 
-static void blk_to_client(struct raftblk_volume *vol, struct bio *bio)
+static void blk_to_root(struct raftblk_volume *vol, struct bio *bio)
 {
-	struct raftblk_blk_req *br = blk_begin(vol->root, bio->bi_bdev, bio, true);
+	struct raftblk_group *root = raftblk_volume_root(vol);
+	struct raftblk_blk_req *br;
 
+	if (bio_op(bio) == REQ_OP_READ && raftblk_group_is_copy(root) &&
+	    blk_read_copy(vol, raftblk_copy_of(root), bio))
+		return;
+	br = blk_begin(vol, root, bio->bi_bdev, bio, true);
 	if (br)
 		blk_to_group(br);
 }
@@ -314,7 +341,7 @@ static void blk_to_shard(struct raftblk_volume *vol, struct bio *bio, struct raf
 			 bool first)
 {
 	struct raftblk_group *client = vol->client[piece.shard - 1];
-	struct raftblk_blk_req *br = blk_begin(client, bio->bi_bdev, bio, first);
+	struct raftblk_blk_req *br = blk_begin(vol, client, bio->bi_bdev, bio, first);
 
 	if (!br)
 		return;
@@ -360,7 +387,8 @@ static void blk_to_shards(struct raftblk_volume *vol, struct bio *bio)
 /* Only cached writes need a flush.  All others are durable when they complete. */
 static void blk_flush(struct raftblk_volume *vol, struct bio *bio)
 {
-	struct raftblk_blk_req *br = blk_begin(vol->root, bio->bi_bdev, bio, true);
+	struct raftblk_group *root = raftblk_volume_root(vol);
+	struct raftblk_blk_req *br = blk_begin(vol, root, bio->bi_bdev, bio, true);
 
 	if (br && !raftblk_cache_takes(br))
 		raftblk_blk_end(br, BLK_STS_OK);
@@ -441,6 +469,11 @@ void raftblk_blk_done(struct raftblk_group *grp, struct raftblk_req *req)
 {
 	struct raftblk_blk_req *br = container_of(req, struct raftblk_blk_req, req);
 
+	/* The device has moved while this read was at the disk. */
+	if (unlikely(req->status == -EAGAIN && grp->ini->move.done)) {
+		raftblk_blk_resume(br);
+		return;
+	}
 	/* The leader has read for this member. */
 	if (unlikely(req->payload)) {
 		raftblk_payload_to_bio(req->payload, 0, br->bio, br->bio->bi_iter);
@@ -477,8 +510,7 @@ int raftblk_gendisk_requests_init(struct raftblk_gendisk *d, const struct raftbl
 {
 	int err, i;
 
-	d->submit = vol->shards ? blk_to_shards :
-		    raftblk_group_is_copy(vol->root) ? blk_to_copy : blk_to_client;
+	d->submit = vol->shards ? blk_to_shards : blk_to_root;
 	init_waitqueue_head(&d->room);
 	init_completion(&d->idle);
 	err = percpu_ref_init(&d->live, live_release, 0, GFP_KERNEL);

@@ -70,7 +70,7 @@ u32 raftblk_blk_lost_writes(struct raftblk_volume *vol)
 /* If the flag was cleared through sysfs, no flush would arrive. */
 static bool may_cache(const struct raftblk_blk_req *br)
 {
-	const struct raftblk_group *root = br->grp->vol->root;
+	const struct raftblk_group *root = raftblk_volume_root(br->vol);
 
 	return READ_ONCE(br->grp->may_cache) && READ_ONCE(root->may_cache) &&
 	       !test_bit(RAFTBLK_GRP_DYING, &root->flags) && bdev_write_cache(br->bio->bi_bdev);
@@ -80,7 +80,7 @@ static bool may_cache(const struct raftblk_blk_req *br)
 bool raftblk_cache_begin(struct raftblk_blk_req *br)
 {
 	struct raftblk_group *grp = br->grp;
-	struct raftblk_volume *vol = grp->vol;
+	struct raftblk_volume *vol = br->vol;
 	unsigned long start = br->start;
 	enum raftblk_writeback_way way;
 	struct bio *bio = br->bio;
@@ -94,7 +94,7 @@ bool raftblk_cache_begin(struct raftblk_blk_req *br)
 	spin_lock(&vol->cache_lock);
 	way = raftblk_writeback_begin(vol->cache, &br->item, may_cache(br));
 	if (way == RAFTBLK_WRITEBACK_CACHE)
-		raftblk_blk_queue(br);
+		grp = raftblk_blk_queue(br);
 	spin_unlock(&vol->cache_lock);
 
 	switch (way) {
@@ -121,7 +121,7 @@ bool raftblk_cache_begin(struct raftblk_blk_req *br)
 
 void raftblk_cache_end(struct raftblk_blk_req *write)
 {
-	struct raftblk_volume *vol = write->grp->vol;
+	struct raftblk_volume *vol = write->vol;
 	struct raftblk_blk_req *br, *next;
 	LIST_HEAD(released);
 	u32 lost;

@@ -67,7 +67,10 @@ static void clone_ended(struct bio *clone)
 
 static void plain_ended(struct bio *clone)
 {
-	pass_check(&container_of(clone, struct raftblk_blk_req, clone)->pass, clone);
+	struct raftblk_pass *pass = &container_of(clone, struct raftblk_blk_req, clone)->pass;
+
+	pass_check(pass, clone);
+	percpu_ref_put(&pass->copy->readers);
 	clone_ended(clone);
 }
 
@@ -112,7 +115,7 @@ static bool shard_submit(struct raftblk_blk_req *br, const struct raftblk_pass *
 		return false;
 	r->pass = *pass;
 	br->clone.bi_end_io = clone_ended;
-	own = raftblk_look_begin(&r->look, br->grp->vol->disk, &br->clone,
+	own = raftblk_look_begin(&r->look, br->vol->disk, &br->clone,
 				 raftblk_lower_bdev(pass->copy), raftblk_now() + RAFT_ELECTION_NS);
 	if (!own) {
 		kfree(r);
@@ -131,7 +134,7 @@ static bool shard_read(struct raftblk_blk_req *br)
 {
 	struct raftblk_pass pass;
 
-	pass.copy = raftblk_shards_borrow(br->grp->vol, br->grp->shard, &pass.epoch);
+	pass.copy = raftblk_shards_borrow(br->vol, br->grp->shard, &pass.epoch);
 	if (!pass.copy)
 		return false;
 	if (pass_get(&pass, &br->req) &&
@@ -144,5 +147,5 @@ static bool shard_read(struct raftblk_blk_req *br)
 
 bool raftblk_direct_read(struct raftblk_blk_req *br)
 {
-	return br->grp->shard ? shard_read(br) : raftblk_group_is_copy(br->grp) && plain_read(br);
+	return br->grp->shard ? shard_read(br) : plain_read(br);
 }

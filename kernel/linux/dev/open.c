@@ -51,6 +51,16 @@ static void ask_task(struct raftblk_group *grp, struct raftblk_task *task, bool 
 	raftblk_node_call(grp->ini, open, raftblk_now(), &ask->open);
 }
 
+static int post_open(struct raftblk_volume *vol, struct ask *ask)
+{
+	int err;
+
+	rcu_read_lock();
+	err = raftblk_wait_post(raftblk_volume_root(vol), &ask->wait);
+	rcu_read_unlock();
+	return err;
+}
+
 /* @open of the root has succeeded or timed out.  If the shards do not follow, give it back. */
 static int ask_shards(struct raftblk_volume *vol, const struct raftblk_open *open)
 {
@@ -83,7 +93,7 @@ static int ask_ownership(struct raftblk_volume *vol, bool wary)
 	ask->wait.task.fn = ask_task;
 	ask->open.wary = wary;
 	ask->open.deadline = raftblk_now() + READ_ONCE(open_timeout_ms) * RAFTBLK_NSEC_PER_MSEC;
-	err = raftblk_wait_for(vol->root, &ask->wait) ?: ask->open.status;
+	err = post_open(vol, ask) ?: raftblk_wait_for(&ask->wait) ?: ask->open.status;
 	/* Say which node has the device open, because mount only says that the device is busy. */
 	if (err == -EBUSY && !raftblk_super_is_pool(&vol->root->super))
 		grp_warn_ratelimited(vol->root, "cannot be opened for writing, because node %u has it open; close it there first ('raftblk status' there names the program)\n",
@@ -107,7 +117,9 @@ static void give_back(struct raftblk_volume *vol)
 {
 	if (vol->shards)
 		raftblk_shards_close(vol);
-	raftblk_group_post(vol->root, &vol->disk->close_task);
+	rcu_read_lock();
+	raftblk_group_post(raftblk_volume_root(vol), &vol->disk->close_task);
+	rcu_read_unlock();
 }
 
 /* Sessions, see blk.h */
@@ -302,11 +314,17 @@ static bool nobody_has_it_open(struct raftblk_volume *vol)
 
 int raftblk_blk_close_gate(struct raftblk_volume *vol, bool force)
 {
-	unsigned long *flags = &vol->root->flags;
+	bool dying = test_bit(RAFTBLK_GRP_DYING, &raftblk_volume_root(vol)->flags);
 
-	if (!force && !test_bit(RAFTBLK_GRP_DYING, flags) && !nobody_has_it_open(vol))
+	if (!force && !dying && !nobody_has_it_open(vol))
 		return -EBUSY;
-	if (test_and_set_bit(RAFTBLK_GRP_DYING, flags))
+	/* From now on, the device does not move. */
+	if (vol->pool)
+		mutex_lock(&vol->admin);
+	dying = test_and_set_bit(RAFTBLK_GRP_DYING, &vol->root->flags);
+	if (vol->pool)
+		mutex_unlock(&vol->admin);
+	if (dying)
 		return -ENODEV;
 	raftblk_cache_down(vol);
 	return 0;

@@ -22,7 +22,8 @@ struct raftblk_pass {
 /**
  * struct raftblk_blk_req - a bio in progress
  * @node: in grp->submitted
- * @grp: the group
+ * @vol: the device
+ * @grp: its group when the request began.  The device may have moved on since then
  * @bio: the submitter's bio.  It is gone once a cached write is queued
  * @first: this is the only request for @bio, or the first one
  * @start: start time, for the block layer's statistics
@@ -37,6 +38,7 @@ struct raftblk_pass {
  */
 struct raftblk_blk_req {
 	struct llist_node node;
+	struct raftblk_volume *vol;
 	struct raftblk_group *grp;
 	struct bio *bio;
 	bool first;
@@ -59,8 +61,8 @@ void raftblk_blk_end(struct raftblk_blk_req *br, blk_status_t status);
 /* The same with EIO, for a request that the core has not seen. */
 void raftblk_blk_fail(struct raftblk_blk_req *br);
 bool raftblk_blk_charge(struct raftblk_blk_req *br, u32 bytes);
-/* The submitter passes a request to the worker, and then wakes it if that is due. */
-void raftblk_blk_queue(struct raftblk_blk_req *br);
+/* The submitter passes a request to a worker, and then wakes the group that this returns. */
+struct raftblk_group *raftblk_blk_queue(struct raftblk_blk_req *br);
 void raftblk_blk_kick(struct raftblk_group *grp);
 /* Do both for a request that has waited, or has failed past the worker.  Any context. */
 void raftblk_blk_resume(struct raftblk_blk_req *br);
@@ -74,12 +76,15 @@ void raftblk_cache_end(struct raftblk_blk_req *write);
 /* Return false if the request goes on as without a cache.  A write has its payload. */
 static inline bool raftblk_cache_takes(struct raftblk_blk_req *br)
 {
-	return READ_ONCE(br->grp->vol->cache) && raftblk_cache_begin(br);
+	return READ_ONCE(br->vol->cache) && raftblk_cache_begin(br);
 }
 
 /* direct.c */
 
-/* Return false if the worker has to do this read. */
+/*
+ * Return false if the worker has to do this read.  Without shards, the caller has a reference of
+ * the copy's readers, which a read that begins takes over.
+ */
 bool raftblk_direct_read(struct raftblk_blk_req *br);
 
 #endif /* RAFTBLK_DEV_REQUEST_H */

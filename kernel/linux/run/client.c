@@ -111,6 +111,8 @@ static int client_load(struct raftblk_group *grp, const struct raftblk_disk_view
 			    &raftblk_ini_params_of(&params), &ops, raftblk_now(),
 			    raftblk_life(ktime_get_real_ns(), get_random_u64()));
 	client->rate_min = params.rate_min;
+	if (raftblk_group_is_bare(grp))
+		raftblk_client_await_device(client);
 	return 0;
 }
 

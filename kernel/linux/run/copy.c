@@ -13,6 +13,7 @@
 #include "../report/netlink_state.h"
 #include "../report/publish.h"
 #include "kind.h"
+#include "move.h"
 #include "table.h"
 #include "worker.h"
 
@@ -74,6 +75,8 @@ static bool copy_round(struct raftblk_group *grp)
 	 */
 	WRITE_ONCE(grp->gather, raftblk_replica_gather(&copy->replica));
 	more |= raftblk_worker_act(grp);
+	if (unlikely(raftblk_move_is_due(grp->ini)))
+		raftblk_move_begin(copy);
 	/* If only requests wait for memory, they can wait until entries are applied. */
 	starved = atomic_read(&grp->pool.starved);
 	if (unlikely(cache_is_unwanted(copy) || starved || atomic_read(&grp->pool.waiting)))
@@ -110,7 +113,7 @@ static void copy_state(struct raftblk_group *grp, struct raftblk_state *s)
 	s->incomplete = rep->raft.incomplete;
 	s->superseded = rep->raft.recall.superseded;
 	s->fault = rep->fault;
-	s->diskless = rep->diskless;
+	s->diskless = rep->diskless || rep->ini.move.wanted;
 	s->readers_keep = !(rep->ini.features & RAFTBLK_FEATURE_WRITERS);
 }
 
@@ -142,11 +145,11 @@ static void copy_end(struct raftblk_group *grp)
 {
 	struct raftblk_copy *copy = raftblk_copy_of(grp);
 
+	percpu_ref_kill(&copy->readers);
+	wait_for_completion_state(&copy->unread, TASK_IDLE);
+	percpu_ref_exit(&copy->readers);
 	if (!copy->lower)
 		return;
-	/* A shard's copy is no longer listed, so no new read borrows it. */
-	while (atomic_read_acquire(&copy->borrowed))
-		schedule_timeout_idle(HZ / 10);
 	raftblk_lower_grow_stop(copy);
 	raftblk_worker_stop(grp);
 	if (copy->slot)
@@ -171,6 +174,11 @@ static const struct raftblk_group_ops copy_ops = {
 	.end		= copy_end,
 };
 
+static void readers_gone(struct percpu_ref *ref)
+{
+	complete(&container_of(ref, struct raftblk_copy, readers)->unread);
+}
+
 struct raftblk_group *raftblk_copy_alloc(const struct raftblk_where *where)
 {
 	size_t path = strlen(where->path) + 1, log = strlen(where->log_path ?: "") + 1;
@@ -180,6 +188,11 @@ struct raftblk_group *raftblk_copy_alloc(const struct raftblk_where *where)
 				   RAFTBLK_NETLINK_STATE_MAX);
 	if (!copy)
 		return NULL;
+	init_completion(&copy->unread);
+	if (percpu_ref_init(&copy->readers, readers_gone, 0, GFP_KERNEL)) {
+		raftblk_group_put(&copy->grp);
+		return NULL;
+	}
 	copy->grp.ini = &copy->replica.ini;
 	copy->dev = where->dev;
 	copy->log_dev = where->log_dev;
@@ -304,5 +317,7 @@ int raftblk_copy_load(struct raftblk_group *grp, struct netlink_ext_ack *extack)
 	int err = buf ? load_from_disk(raftblk_copy_of(grp), buf, extack) : -ENOMEM;
 
 	kfree_sensitive(buf);
+	if (!err)
+		raftblk_move_recall(grp->ini, raftblk_table_moved_token(grp->super.uuid));
 	return err;
 }

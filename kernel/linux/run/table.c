@@ -228,6 +228,33 @@ void raftblk_table_set_up(struct raftblk_group *grp, bool up)
 	mutex_unlock(&raftblk_volumes_lock);
 }
 
+void raftblk_table_swap(struct raftblk_group *copy, struct raftblk_group *client,
+			void (*swap_places)(void *arg), void *arg)
+{
+	mutex_lock(&raftblk_volumes_lock);
+	swap_places(arg);
+	list_del(&copy->link);
+	list_del(&client->link);
+	list_add_tail(&copy->link, table_place(copy->vol->minor));
+	list_add_tail(&client->link, table_place(client->vol->minor));
+	set_bit(RAFTBLK_GRP_UP, &client->flags);
+	WRITE_ONCE(raftblk_generation, raftblk_generation + 1 ?: 1);
+	mutex_unlock(&raftblk_volumes_lock);
+}
+
+u64 raftblk_table_moved_token(const u8 *uuid)
+{
+	struct raftblk_group *grp;
+	u64 token = 0;
+
+	mutex_lock(&raftblk_volumes_lock);
+	list_for_each_entry(grp, &raftblk_volumes, link)
+		if (!memcmp(grp->super.uuid, uuid, sizeof(grp->super.uuid)))
+			token = max(token, grp->vol->moved_token);
+	mutex_unlock(&raftblk_volumes_lock);
+	return token;
+}
+
 void raftblk_table_remove(struct raftblk_group *grp)
 {
 	mutex_lock(&raftblk_volumes_lock);

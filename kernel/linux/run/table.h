@@ -41,4 +41,10 @@ int raftblk_volume_init(void);
 /* Called when the module is unloaded.  Waits until the last struct raftblk_group is freed. */
 void raftblk_volume_exit(void);
 
+/* Let @swap_places exchange the volumes of the two, and then let @client be found, in one step. */
+void raftblk_table_swap(struct raftblk_group *copy, struct raftblk_group *client,
+			void (*swap_places)(void *arg), void *arg);
+/* Return the moved_token of this machine's device for the volume with @uuid, or 0. */
+u64 raftblk_table_moved_token(const u8 *uuid);
+
 #endif /* RAFTBLK_TABLE_H */

@@ -12,6 +12,7 @@
 #include "../dev/blk.h"
 #include "../lower/lower.h"
 #include "../net/net.h"
+#include "move.h"
 #include "updown.h"
 #include "worker.h"
 
@@ -63,6 +64,12 @@ static void group_show(struct raftblk_group *grp)
 	raftblk_table_set_up(grp, true);
 }
 
+static int root_start(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
+{
+	return raftblk_blk_alloc(vol, extack) ?: raftblk_net_start(vol->root, extack) ?:
+	       raftblk_worker_start(vol->root);
+}
+
 /* These two let others reach a group: first peers, then users. */
 static int volume_start(struct raftblk_volume *vol, struct netlink_ext_ack *extack)
 {
@@ -70,8 +77,7 @@ static int volume_start(struct raftblk_volume *vol, struct netlink_ext_ack *exta
 
 	vol->shards = vol->root->super.shards;
 	vol->device.shards = vol->shards;
-	err = raftblk_blk_alloc(vol, extack) ?: raftblk_net_start(vol->root, extack) ?:
-	      raftblk_worker_start(vol->root) ?: clients_start(vol, extack);
+	err = root_start(vol, extack) ?: clients_start(vol, extack);
 	if (!err && !raftblk_group_is_bare(vol->root))
 		err = raftblk_blk_add(vol, extack);
 	if (!err)
@@ -168,6 +174,27 @@ int raftblk_volume_up(const struct raftblk_where *where, struct netlink_ext_ack 
 	return err;
 }
 
+void raftblk_heir_drop(struct raftblk_group *client)
+{
+	group_undo(client);
+	raftblk_group_put(client);
+}
+
+struct raftblk_group *raftblk_heir_start(const struct raftblk_borrowed *b)
+{
+	struct raftblk_group *client = raftblk_client_alloc(0);
+	struct netlink_ext_ack unread = { };
+	int err;
+
+	if (!client)
+		return ERR_PTR(-ENOMEM);
+	set_bit(RAFTBLK_GRP_BARE, &client->flags);
+	err = raftblk_client_load_borrowed(client, b, &unread) ?: root_start(client->vol, &unread);
+	if (err)
+		raftblk_heir_drop(client);
+	return err ? ERR_PTR(err) : client;
+}
+
 int raftblk_volume_attach(struct raftblk_group *grp, struct netlink_ext_ack *extack)
 {
 	struct raftblk_volume *vol = grp->vol;
@@ -178,10 +205,14 @@ int raftblk_volume_attach(struct raftblk_group *grp, struct netlink_ext_ack *ext
 	if (test_bit(RAFTBLK_GRP_DYING, &grp->flags)) {
 		NL_SET_ERR_MSG(extack, "the copy is being taken down");
 		err = -ENODEV;
+	} else if (grp->vol->heir) {
+		NL_SET_ERR_MSG(extack, "this copy has stopped or is leaving, so it cannot get a device");
+		err = -ESTALE;
 	} else if (raftblk_group_is_bare(grp)) {
 		err = raftblk_table_take_name(grp, extack) ?: raftblk_blk_add(vol, extack);
 		if (err)
 			set_bit(RAFTBLK_GRP_BARE, &grp->flags);
+		raftblk_group_kick(grp);	/* the device may have to move at once */
 	}
 	mutex_unlock(&vol->admin);
 	return err;
@@ -253,6 +284,7 @@ static void volume_end(struct raftblk_volume *vol)
 	clients_do(vol->root, group_end);
 	clients_do(vol->root, client_put);
 	group_end(vol->root);
+	raftblk_move_end(vol);
 	raftblk_blk_put(vol);
 }
 
@@ -330,9 +362,8 @@ static bool group_stop_all(struct raftblk_group *grp)
 }
 
 /* Set RAFTBLK_GRP_DYING.  Return as raftblk_volume_down(). */
-static int group_doom(struct raftblk_group *grp, bool force)
+static int group_doom(struct raftblk_group *grp, struct raftblk_volume *vol, bool force)
 {
-	struct raftblk_volume *vol = grp->vol;
 	int err;
 
 	if (grp->shard)
@@ -347,7 +378,9 @@ static int group_doom(struct raftblk_group *grp, bool force)
 
 int raftblk_volume_down(struct raftblk_group *grp, bool force, struct netlink_ext_ack *extack)
 {
-	int err = group_doom(grp, force);
+	/* If the device moves meanwhile, this takes its client down. */
+	struct raftblk_volume *vol = READ_ONCE(grp->vol);
+	int err = group_doom(grp, vol, force);
 
 	if (err == -ENOTEMPTY)
 		NL_SET_ERR_MSG(extack, "volumes of this pool are up on this machine; take them down first");
@@ -355,7 +388,7 @@ int raftblk_volume_down(struct raftblk_group *grp, bool force, struct netlink_ex
 		NL_SET_ERR_MSG(extack, "the device is open; close it first, or end its I/O with errors (--force)");
 	else if (err)
 		NL_SET_ERR_MSG(extack, "the volume is already being taken down; wait for that");
-	else if (!group_stop_all(grp))
+	else if (!group_stop_all(grp->shard ? grp : vol->root))
 		NL_SET_ERR_MSG(extack, "the volume is down, but its disk stays in use until the last requests have ended; if that takes long, check the disk");
 	return err;
 }

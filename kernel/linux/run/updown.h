@@ -35,4 +35,11 @@ int raftblk_volume_attach(struct raftblk_group *grp, struct netlink_ext_ack *ext
 int raftblk_volume_down(struct raftblk_group *grp, bool force,
 			struct netlink_ext_ack *extack);
 
+/*
+ * Start a bare client that no command can find, for move.c.  Return it with the table's reference,
+ * or ERR_PTR().  The second function ends it, unless it has got a device.
+ */
+struct raftblk_group *raftblk_heir_start(const struct raftblk_borrowed *b);
+void raftblk_heir_drop(struct raftblk_group *client);
+
 #endif /* RAFTBLK_UPDOWN_H */

@@ -265,10 +265,10 @@ static void transfer_step(struct raftblk_replica *rep, struct raftblk_change *c)
 
 /* ---- remove, set ---- */
 
-/* Return 0 if member @id does not have the device open for writing. */
+/* Return 0 if member @id has no writer that depends on it. */
 static int check_closed(struct raftblk_replica *rep, u32 id)
 {
-	int holds = raftblk_replica_owner_holds(rep, id);
+	int holds = raftblk_right_outlives(rep, id) ? 0 : raftblk_replica_owner_holds(rep, id);
 
 	return holds > 0 ? -ETXTBSY : holds;
 }

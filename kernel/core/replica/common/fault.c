@@ -4,7 +4,9 @@
 
 void raftblk_replica_set_refusal(struct raftblk_replica *rep)
 {
-	if ((rep->fault && !raftblk_replica_is_diskless(rep)) || rep->raft.removed ||
+	bool has_ended = (rep->fault && !raftblk_replica_is_diskless(rep)) || rep->raft.removed;
+
+	if ((has_ended && (!rep->ini.move.wanted || rep->ini.stopping)) ||
 	    (raftblk_ini_in_pool(&rep->ini) && rep->ini.roster.removed))
 		rep->ini.refusal = -EIO;
 	else if (rep->ini.stopping)
@@ -27,15 +29,19 @@ static bool others_suffice(const struct raft *r)
  * Stop this member, because storage has failed or an invariant is broken.  Nothing that it says is
  * reliable any more.  So it sends no vote and no acknowledgement until it has been restarted and
  * has read what is really on disk.  raftblk_replica_next() ends everything that waits.  But if only
- * the disk is to blame, reads and writes go on through the leader (diskless.c).
+ * the disk is to blame, reads and writes go on through the leader (diskless.c).  In a pool, the
+ * device then moves to a client.
  */
 void raftblk_replica_fault(struct raftblk_replica *rep, int err)
 {
+	bool only_disk = err != -EUCLEAN && err != -EOPNOTSUPP;
+
 	if (rep->fault)
 		return;
 	rep->fault = err;
-	rep->diskless = err != -EUCLEAN && err != -EOPNOTSUPP && !raftblk_only_leader_writes(rep) &&
+	rep->diskless = only_disk && !raftblk_only_leader_writes(rep) &&
 			!raftblk_replica_is_witness(rep) && others_suffice(&rep->raft);
+	raftblk_move_want(&rep->ini, only_disk);
 	raftblk_replica_set_refusal(rep);
 	raftblk_replica_event(rep, RAFTBLK_EVENT_FAULT, err, 0);
 	rep->ini.busy = true;

@@ -72,6 +72,7 @@ bool raftblk_offer_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_m
 static bool wants_leader(const struct raftblk_replica *rep, const struct raftblk_sender *s)
 {
 	return (s->wish.stalled && raftblk_may_complain(rep, s->node)) ||
+	       (s->wish.kind == RAFTBLK_WISH_INHERIT && s->node > RAFTBLK_MACHINE_IDS) ||
 	       (s->wish.holding && s->node == rep->writers.owner.node && !rep->super.shard);
 }
 

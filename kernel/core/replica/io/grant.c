@@ -48,6 +48,8 @@ static int client_holds(struct raftblk_replica *rep, const struct raftblk_writer
 		return 0;
 	if (raftblk_sender_holds(rep, w))
 		return 1;
+	if (raftblk_heir_is_awaited(rep, w))
+		return -EAGAIN;
 	return !owner_grace(rep, w->node) ||
 	       raftblk_due(rep, rep->told.lead_since + rep->raft.params.election_ns) ? 0 : -EAGAIN;
 }
@@ -61,6 +63,8 @@ int raftblk_replica_owner_holds(struct raftblk_replica *rep, u32 node)
 
 	if (!raftblk_writer_writes(w))
 		return 0;
+	if (node == r->id && w->token == rep->ini.move.token)
+		return 1;
 	if (node == r->id)
 		return rep->ini.owner.token ? !rep->ini.owner.yields || t->shared :
 		       rep->ini.owner.nonce && rep->ini.owner.nonce == w->nonce;
@@ -152,6 +156,8 @@ int raftblk_may_open(struct raftblk_replica *rep, u32 node, bool blind)
 		return -EPERM;
 	if (err)
 		return err < 0 ? err : -EBUSY;
+	if (raftblk_must_pass_on(rep, node))
+		return -EAGAIN;
 	/* This open would fence an owner that lets it, and then fail at a shard. */
 	if (blind && t->owner.node && t->owner.node != node && owner_answers(rep, t->owner.node))
 		return -EAGAIN;
@@ -190,6 +196,8 @@ int raftblk_wish_grant(struct raftblk_replica *rep, u32 node, const struct raftb
 	u64 index;
 	int err;
 
+	if (wish->kind == RAFTBLK_WISH_INHERIT)
+		return raftblk_inherit_grant(rep, node, wish);
 	/* Each entry gives the row a new version, so a repeated or late wish does nothing. */
 	if (wish->version != w->version)
 		return -EAGAIN;

@@ -134,6 +134,23 @@ void raftblk_hand_over(struct raftblk_replica *rep, u32 slot);
 void raftblk_grant_step(struct raftblk_replica *rep);
 bool raftblk_pull_answer(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
 
+/* inherit.c */
+/* May member @id leave while it has the device open? */
+bool raftblk_right_outlives(const struct raftblk_replica *rep, u32 id);
+/* Is it doing so? */
+bool raftblk_must_pass_on(const struct raftblk_replica *rep, u32 id);
+/* Return the row that @wish of @node is about.  For a client that inherits, it is a member's. */
+const struct raftblk_writer *raftblk_row_meant(const struct raftblk_writers *t, u32 node,
+					       const struct raftblk_msg_wish *wish);
+/* As raftblk_wish_grant(), for RAFTBLK_WISH_INHERIT. */
+int raftblk_inherit_grant(struct raftblk_replica *rep, u32 node,
+			  const struct raftblk_msg_wish *wish);
+/* Pass on the rights of the members that leave.  Return true if none is left. */
+bool raftblk_leavers_pass_on(struct raftblk_replica *rep);
+void raftblk_inherit_committed(struct raftblk_replica *rep);
+/* Has the machine of row @w just inherited it, and may its client still be starting? */
+bool raftblk_heir_is_awaited(struct raftblk_replica *rep, const struct raftblk_writer *w);
+
 /* broken.c */
 bool raftblk_broken_add(struct raftblk_replica *rep, struct raftblk_req *req);
 void raftblk_broken_step(struct raftblk_replica *rep);

@@ -34,7 +34,7 @@ void raftblk_replica_open(struct raftblk_replica *rep, u64 now, struct raftblk_o
 	open->token = known ? rep->track.writers.owner.token : ~0ULL;
 	/* Ignore answers to earlier PULL_REQs, because they may be out of date. */
 	open->ctx = rep->ini.ctx + 1;
-	raftblk_open_begin(&rep->ini, open, fails ? -EIO : 0);
+	raftblk_open_begin(&rep->ini, open, fails && !raftblk_move_is_due(&rep->ini) ? -EIO : 0);
 }
 
 void raftblk_owner_ask_now(struct raftblk_replica *rep)
@@ -174,7 +174,8 @@ static void wish_step(struct raftblk_replica *rep)
 {
 	enum raftblk_wish_kind wish = raftblk_owner_wish(&rep->ini);
 
-	if (wish != RAFTBLK_WISH_RENEW && wish != RAFTBLK_WISH_CLOSE)
+	if (wish != RAFTBLK_WISH_RENEW && wish != RAFTBLK_WISH_CLOSE &&
+	    wish != RAFTBLK_WISH_INHERIT)
 		return;
 	if (raft_leads(&rep->raft))
 		wish_here(rep, wish);
@@ -227,14 +228,14 @@ static bool is_heir(const struct raftblk_replica *rep)
 	return false;
 }
 
-/* Leader: which members are to replace one that may have the device open? */
+/* Leader: which members are to replace one whose open device would end with it? */
 static u32 replacers_waiting(struct raftblk_replica *rep)
 {
 	const struct raftblk_config *c = &rep->raft.config;
 	u32 i, mask = 0;
 
 	for (i = 0; i < c->nr; i++)
-		if (c->member[i].replaces &&
+		if (c->member[i].replaces && !raftblk_right_outlives(rep, c->member[i].replaces) &&
 		    raftblk_replica_owner_holds(rep, c->member[i].replaces))
 			mask |= 1U << i;
 	return mask;
@@ -252,6 +253,8 @@ static void tell_consensus(struct raftblk_replica *rep)
 
 	if (rep->raft.role == RAFT_LEADER)
 		device.waiting = replacers_waiting(rep);
+	if (raftblk_ini_in_pool(&rep->ini))
+		device.held_from = raftblk_leavers_pass_on(rep) ? rep->raft.config.index + 1 : 1;
 	if (rep->raft.lead.transfer_to && !raftblk_owner_blocks(rep))
 		device.gone = rep->track.writers.owner.token;
 	if (rep->raft.role == RAFT_LEADER && raftblk_replica_is_witness(rep))
@@ -267,7 +270,9 @@ void raftblk_replica_owner_step(struct raftblk_replica *rep)
 	rep->local.owe_release = false;
 	if (raftblk_only_leader_writes(rep))
 		raftblk_legacy_check_vote(rep);
-	if (!list_empty(&rep->ini.owner.opens))
+	if (rep->ini.borrows && raftblk_must_pass_on(rep, rep->raft.id))
+		raftblk_move_want(&rep->ini, true);
+	if (!list_empty(&rep->ini.owner.opens) && !raftblk_move_is_due(&rep->ini))
 		opens_step(rep);
 	if (!list_empty(&rep->ini.owner.confirms))
 		raftblk_confirm_step(&rep->ini);

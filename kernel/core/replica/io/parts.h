@@ -149,4 +149,10 @@ struct raftblk_local_reads {
 	u64 ask_at;
 };
 
+/* The newest committed entry that gave a member's right to its machine, and when it was seen. */
+struct raftblk_inherited {
+	u64 index;
+	u64 at;
+};
+
 #endif /* RAFTBLK_IO_PARTS_H */

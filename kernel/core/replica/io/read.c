@@ -102,6 +102,9 @@ static void read_plan(struct raftblk_replica *rep, struct raftblk_req *req)
 		raftblk_req_end(&rep->ini, req, -EIO);
 		return;
 	}
+	/* This member may no longer learn that its right has ended. */
+	if (!req->peer && rep->ini.move.wanted)
+		return;
 	/*
 	 * If the disk hangs, let the read wait here, where a time-out can end it.  A read that was
 	 * sent to the disk cannot end before the disk answers, because until then the disk may
@@ -137,15 +140,19 @@ static void read_plan(struct raftblk_replica *rep, struct raftblk_req *req)
 
 /* ---- when a read may be served ---- */
 
+static void read_again(struct raftblk_replica *rep, struct raftblk_req *req)
+{
+	list_move_tail(&req->link, &rep->ini.read.waiting);
+	raftblk_read_restart(&rep->ini, req);
+}
+
 void raftblk_reads_take_back(struct raftblk_replica *rep)
 {
 	struct raftblk_req *req, *n;
 
 	raftblk_broken_restart(rep);
-	list_for_each_entry_safe(req, n, &rep->ini.read.planned, link) {
-		list_move_tail(&req->link, &rep->ini.read.waiting);
-		raftblk_read_restart(&rep->ini, req);
-	}
+	list_for_each_entry_safe(req, n, &rep->ini.read.planned, link)
+		read_again(rep, req);
 }
 
 /*
@@ -336,14 +343,17 @@ void raftblk_replica_read_done(struct raftblk_replica *rep, u64 now, struct raft
 	raftblk_serve_io_ended(rep);
 	if (req->peer && (raftblk_replica_halted(rep) || rep->raft.removed || status == -ENOMEM)) {
 		raftblk_req_end(&rep->ini, req, -EAGAIN);
+	} else if (!req->peer && rep->ini.move.done) {
+		raftblk_req_end(&rep->ini, req, -EAGAIN);
+	} else if (!req->peer && raftblk_move_is_due(&rep->ini) && !rep->ini.owner.fenced) {
+		read_again(rep, req);
 	} else if ((rep->ini.owner.fenced && !req->peer) || rep->raft.removed ||
 		   (rep->fault && !raftblk_replica_is_diskless(rep))) {
 		raftblk_req_end(&rep->ini, req, -EIO);
 	} else if (rep->ini.stopping) {
 		raftblk_req_end(&rep->ini, req, -ESHUTDOWN);
 	} else if (rep->fault) {
-		list_move_tail(&req->link, &rep->ini.read.waiting);
-		raftblk_read_restart(&rep->ini, req);
+		read_again(rep, req);
 	} else if (status) {
 		if (!raftblk_broken_add(rep, req))
 			raftblk_req_end(&rep->ini, req, status);
@@ -374,7 +384,7 @@ void raftblk_replica_gate(const struct raftblk_replica *rep, struct raftblk_read
 	*gate = (struct raftblk_read_gate){ .term = r->term };
 	if (raftblk_replica_halted(rep) || rep->ini.owner.fenced || r->removed || r->incomplete ||
 	    r->stuck.disk || raftblk_replica_is_witness(rep) || raftblk_catchup_drains(rep) ||
-	    raftblk_writer_is_banned(&rep->ini.stream.row))
+	    raftblk_writer_is_banned(&rep->ini.stream.row) || rep->ini.move.wanted)
 		return;
 	gate->until = raft_lease_until(r, rep->now);
 	if (rep->super.shard && gate->until)

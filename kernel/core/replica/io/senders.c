@@ -169,7 +169,7 @@ bool raftblk_progress_poll(struct raftblk_replica *rep, u32 ready, struct raftbl
 	raftblk_for_each(s, rep->senders.sender) {
 		if (!is_heard(rep, s))
 			continue;
-		w = raftblk_writers_find(&rep->writers, s->node);
+		w = raftblk_row_meant(&rep->writers, s->node, &s->wish);
 		if (!s->owed && w->version == s->told_version && w->count == s->told_count &&
 		    !may_ask_again(rep, s))
 			continue;
