@@ -13,7 +13,8 @@ OWN = {f'{POOL}-root', f'{POOL}-thin'}
 PAGE = 'pool.md'
 SMALL = ('--size', '8M', '--log-size', '4M')
 # What the kernel says when a copy has moved or a machine was removed, and after a verify.
-SAYS = (*_shards.REMOVED_SAYS, r'^raftblk.*: verify has ended: 0 blocks differed')
+SAYS = (*_shards.REMOVED_SAYS, r'^raftblk.*: verify has ended: 0 blocks differed',
+        r"^raftblk.*: the device goes on without this machine's copy$")
 
 
 def start_tend(node):
