@@ -13,6 +13,10 @@ bad() { unchanged "$1" "$DEV" 2 "$2" "$RAFTBLK" "${@:3}"; }
 refused "no verb" 2 "usage:" "$RAFTBLK"
 refused "unknown verb" 2 "unknown verb 'mount'" "$RAFTBLK" mount
 refused "a volume called help" 2 "no name for a volume" "$RAFTBLK" create help /dev/null --addr 127.0.0.1
+refused "there is no verb list" 2 "'raftblk status' the pools and volumes" "$RAFTBLK" list
+typed() { sed -nE 's/ +# .*//; s/^ +((n.|all)# )/\1/p' | grep -vE '# (apt|raftblk status) '; }
+check "the help for pools has the README's commands" \
+	diff <("$RAFTBLK" help pool | typed) <(typed < "$TOP/README.md")
 refused "help for an unknown verb" 2 "unknown verb 'mount'" "$RAFTBLK" help mount
 bad "missing argument" "missing argument" create vol0 --addr $GOOD
 bad "one argument too many" "unexpected argument 'more'" create vol0 "$DEV" more --addr $GOOD

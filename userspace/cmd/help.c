@@ -1,11 +1,43 @@
 // SPDX-License-Identifier: GPL-2.0
-/* help: list the verbs, or explain one. */
+/* help: list the verbs, or explain one, or the way through a pool. */
 #include <stdio.h>
+#include <string.h>
 
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "args.h"
 #include "verbs.h"
+
+static const char pool_help[] =
+	"Machines form a pool once. Then one command makes a volume, and the pool rebuilds\n"
+	"lost copies by itself. Take three machines or more, each with a blank disk. They must\n"
+	"reach each other on TCP port 7450. 'n1#' is a shell on n1, and 'all#' one on each.\n"
+	"\n"
+	"Form the pool. 'join' asks for the token that n1 prints:\n"
+	"  all# vgcreate vg /dev/vdb\n"
+	"  n1# raftblk create tank --pool --vg vg --addr 10.0.0.1\n"
+	"  n1# raftblk token tank --expires 1h\n"
+	"  n2# raftblk join 10.0.0.1 --vg vg --addr 10.0.0.2\n"
+	"  n3# raftblk join 10.0.0.1 --vg vg --addr 10.0.0.3\n"
+	"\n"
+	"Make a volume, and mount it on one machine at a time:\n"
+	"  n1# raftblk create tank/vol0 --size 100G\n"
+	"  all# raftblk attach tank/vol0\n"
+	"  n1# mkfs.ext4 /dev/raftblk/vol0 && mount /dev/raftblk/vol0 /mnt\n"
+	"\n"
+	"List the machines and volumes, with what is wrong and what to do:\n"
+	"  n1# raftblk status tank\n"
+	"\n"
+	"'raftblk help VERB' explains the rest:\n"
+	"  service           mount a volume and start programs on whichever machine is up\n"
+	"  snapshot, backup  keep earlier states of a volume\n"
+	"  resize, set       change a volume's size, or its number of copies\n"
+	"  detach, delete    end a device, or a volume\n"
+	"  join, balance     add a machine, and move copies to it\n"
+	"  balance, member   drain a machine, and remove it\n"
+	"  rescue            go on after a majority is lost for good\n"
+	"\n"
+	"See also " DOCUMENTS "/pool.md";
 
 static void describe_verb(struct json_object *j, const struct verb *v)
 {
@@ -41,15 +73,20 @@ static int run_help(const struct args *a)
 
 	if (a->opt[OPT_JSON])
 		return help_json();
+	if (a->nr_pos && !strcmp(a->pos[0], "pool")) {
+		puts(pool_help);
+		return EXIT_OK;
+	}
 	if (a->nr_pos) {
 		v = verb_find(a->pos[0]);
 		if (!v)
-			return fail(EXIT_USAGE, UNKNOWN_VERB, a->pos[0]);
+			return verb_refuse(a->pos[0]);
 		verb_help(v);
 		return EXIT_OK;
 	}
 	puts("usage: raftblk VERB [ARGUMENTS] [OPTIONS]\n\n"
-	     "A volume is a replicated block device, /dev/raftblk/NAME: several machines have a copy.");
+	     "A volume is a replicated block device, /dev/raftblk/NAME: several machines have a copy.\n"
+	     "To begin, read 'raftblk help pool'.");
 	for (size_t i = 0; verbs[i]; i++) {
 		if (verb_headings[i])
 			printf("\n%s:\n", verb_headings[i]);
@@ -69,5 +106,5 @@ const struct verb help_verb = {
 	.name = "help", .args = "[VERB]", .min = 0, .max = 1,
 	.summary = "explain a verb",
 	.opts = help_opts, .run = run_help,
-	.help = "Without VERB, lists them all.",
+	.help = "Without VERB, lists them all. 'raftblk help pool' shows how to form and use a pool.",
 };

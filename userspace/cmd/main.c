@@ -37,7 +37,7 @@ static int run(struct args *a, int argc, char **argv)
 		argv[1] = "version";
 	v = verb_find(argv[1]);
 	if (!v)
-		return fail(EXIT_USAGE, UNKNOWN_VERB, argv[1]);
+		return verb_refuse(argv[1]);
 	fail_verb = v->name;
 	ret = args_parse(a, v, argc - 2, argv + 2);
 	if (ret)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
 
+#include "../lib/error.h"
 #include "verbs.h"
 
 #define VERB_ROW(name, heading)		&name##_verb,
@@ -16,4 +17,15 @@ const struct verb *verb_find(const char *name)
 			return verbs[i];
 	}
 	return NULL;
+}
+
+int verb_refuse(const char *name)
+{
+	const char *hint = "";
+
+	if (!strcmp(name, "list") || !strcmp(name, "ls"))
+		hint = ", and 'raftblk status' the pools and volumes";
+	else if (!strcmp(name, "pool"))
+		hint = ", and 'raftblk help pool' those for a pool";
+	return fail(EXIT_USAGE, "unknown verb '%s'; 'raftblk help' lists the verbs%s", name, hint);
 }

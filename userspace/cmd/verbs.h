@@ -58,8 +58,10 @@ VERBS(VERB_DECLARATION)
 extern const struct verb *const verbs[];
 extern const char *const verb_headings[];
 
-#define UNKNOWN_VERB	"unknown verb '%s'; 'raftblk help' lists the verbs"
 const struct verb *verb_find(const char *name);
+
+/* Say that there is no verb @name, and return the exit code. */
+int verb_refuse(const char *name);
 
 /* resolve.c.  The functions that return an int return an exit code. */
 
