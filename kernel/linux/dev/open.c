@@ -5,6 +5,7 @@
 #include <linux/pagemap.h>
 #include <linux/slab.h>
 
+#include "../base/log_id.h"
 #include "blk.h"
 #include "blk_internal.h"
 
@@ -26,6 +27,7 @@ MODULE_PARM_DESC(reader_timeout_ms,
 struct ask {
 	struct raftblk_wait wait;
 	struct raftblk_open open;
+	u32 owner_in_log;
 };
 
 void raftblk_blk_opened(struct raftblk_group *grp, struct raftblk_open *open)
@@ -35,6 +37,8 @@ void raftblk_blk_opened(struct raftblk_group *grp, struct raftblk_open *open)
 
 	if (raftblk_shards_opened(grp, open))
 		return;
+	if (open->status == -EBUSY)
+		ask->owner_in_log = raftblk_log_id(grp, open->owner);
 	if (!raftblk_wait_answer(&ask->wait) && granted)
 		raftblk_ini_close(grp->ini, raftblk_now());
 }
@@ -97,7 +101,7 @@ static int ask_ownership(struct raftblk_volume *vol, bool wary)
 	/* Say which node has the device open, because mount only says that the device is busy. */
 	if (err == -EBUSY && !raftblk_super_is_pool(&vol->root->super))
 		grp_warn_ratelimited(vol->root, "cannot be opened for writing, because node %u has it open; close it there first ('raftblk status' there names the program)\n",
-				     ask->open.owner);
+				     ask->owner_in_log);
 	else if (err == -EPERM)
 		grp_warn_ratelimited(vol->root, "cannot be opened for writing here; 'raftblk status %s' says whether this machine is fenced or removed, and whether the volume is shared\n",
 				     vol->root->super.name);

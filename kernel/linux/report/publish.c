@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Events: their texts in the kernel log, and which parts have to know of them. */
 #include "../base/copy.h"
+#include "../base/log_id.h"
 #include "../dev/blk.h"
 #include "../net/net.h"
 #include "../net/sock.h"
@@ -32,7 +33,7 @@ static void tell_lost(struct raftblk_copy *copy, const struct raftblk_event *ev)
 		grp_err(&copy->grp, "this member's list of lost blocks is full, so this member or another one may not be able to finish catching up. Check the disks, and start the members that are away, because they may have the blocks\n");
 	else if (ev->a)
 		grp_err_ratelimited(&copy->grp, "sectors %llu to %llu of the volume are missing on this machine, which is catching up: node %lld cannot read them, and no other member has sent them. Reads of them fail. Start the members that are away, because they may have them; otherwise restore the files that have these sectors\n",
-				    ev->b, end, ev->a);
+				    ev->b, end, raftblk_log_id(&copy->grp, ev->a));
 	else
 		grp_err_ratelimited(&copy->grp, "sectors %llu to %llu of the volume are lost: %s cannot read them, and no other member has sent them. If a member is away, start it, because it may have them. Otherwise restore the files that have these sectors\n",
 				    ev->b, end, copy->path);
@@ -50,7 +51,7 @@ static void tell_verify(struct raftblk_group *grp, const struct raftblk_event *e
 			 "this member was taken down or has stopped");
 	else if (ev->a)
 		grp_warn_ratelimited(grp, "node %lld differs in sectors %llu to %llu of the volume; unless verify repairs this now, 'raftblk help verify' says what to do\n",
-				     ev->a, ev->b, ev->b + ev->c - 1);
+				     raftblk_log_id(grp, ev->a), ev->b, ev->b + ev->c - 1);
 	else
 		grp_warn_ratelimited(grp, "members differ in sectors %llu to %llu of the volume, and no majority agrees; 'raftblk help verify' says what to do\n",
 				     ev->b, ev->b + ev->c - 1);
@@ -91,10 +92,10 @@ static void tell_member(struct raftblk_group *grp, const struct raftblk_event *e
 	raftblk_addr_to_sockaddr(&config->member[slot].addr, &addr);
 	if (ev->type == RAFTBLK_EVENT_MEMBER_AWAY)
 		grp_warn(grp, "node %lld at %pISpc does not answer; check that machine and the network\n",
-			 ev->a, &addr);
+			 raftblk_log_id(grp, ev->a), &addr);
 	else
-		grp_info(grp, "node %lld at %pISpc answers again after %llu s\n", ev->a, &addr,
-			 div_u64(ev->b, 1000));
+		grp_info(grp, "node %lld at %pISpc answers again after %llu s\n",
+			 raftblk_log_id(grp, ev->a), &addr, div_u64(ev->b, 1000));
 }
 
 static void tell_features(struct raftblk_group *grp, u64 features)
@@ -162,7 +163,7 @@ void raftblk_copy_tell(struct raftblk_group *grp, const struct raftblk_event *ev
 		break;
 	case RAFTBLK_EVENT_OLDER_DISK:
 		grp_warn(grp, "this disk is an older copy, or has lost writes: node %lld remembers that this member had reached term %llu and entry %llu; this member cannot lead until it has all its entries again\n",
-			 ev->a, ev->c, ev->b);
+			 raftblk_log_id(grp, ev->a), ev->c, ev->b);
 		break;
 	case RAFTBLK_EVENT_PROVEN:
 		grp_info(grp, "this member has the lost log entries again\n");
@@ -208,7 +209,8 @@ static void root_tell(struct raftblk_group *grp, const struct raftblk_event *ev)
 	switch (ev->type) {
 	case RAFTBLK_EVENT_LEADER:
 		if (ev->a) {
-			grp_info(grp, "node %lld leads in term %llu\n", ev->a, ev->b);
+			grp_info(grp, "node %lld leads in term %llu\n",
+				 raftblk_log_id(grp, ev->a), ev->b);
 			raftblk_blk_changed(grp->vol);
 		}
 		break;
@@ -220,7 +222,7 @@ static void root_tell(struct raftblk_group *grp, const struct raftblk_event *ev)
 	case RAFTBLK_EVENT_FENCED:
 		if (ev->a)
 			grp_warn(grp, "node %lld has taken over the volume; I/O fails here until the device is closed and opened again\n",
-				 ev->a);
+				 raftblk_log_id(grp, ev->a));
 		else
 			grp_warn(grp, "this %s may no longer write to the volume; I/O fails here until the device is closed\n",
 				 grp->ops->noun);
@@ -256,7 +258,7 @@ void raftblk_publish_event(struct raftblk_group *grp, const struct raftblk_event
 		grp_info(grp, "a majority answers again after %llu s\n", div_u64(ev->b, 1000));
 	else if (ev->type == RAFTBLK_EVENT_REFUSED)
 		grp_warn_ratelimited(grp, "ignored a message from node %lld, because it cannot be right: %s. If this repeats, check the memory of that machine\n",
-				     ev->a, raftblk_doubt_text(ev->b));
+				     raftblk_log_id(grp, ev->a), raftblk_doubt_text(ev->b));
 	else
 		grp->ops->tell(grp, ev);
 	/* The pool tells of machines.  A line for each of its volumes would flood the log. */
