@@ -154,7 +154,7 @@ static void follow_on(struct node *n, enum pool_advice advice, const struct volu
 		thin_pool_repair(n);
 	else if (advice == ADVICE_REPAIR_THIN || advice == ADVICE_ACTIVATE_THIN)
 		n->ails_until[AIL_DISK] = n->ails_until[AIL_LVM_SILENT] = 0;
-	else if (advice == ADVICE_CHECK_DISK)
+	else if (advice == ADVICE_CHECK_DISK || advice == ADVICE_ASK_MACHINE)
 		n->copy[v->nr].unusable = n->copy[v->nr].spoilt;
 	else if (advice == ADVICE_CLOSE || advice == ADVICE_CLOSE_OTHERS)
 		n->device[v->nr].open = false;

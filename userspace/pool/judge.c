@@ -81,7 +81,7 @@ static void judge_without_catalog(struct judge *j, int err)
 	judge_group(j, j->pool->root, NULL);
 	judge_unread(j, err);
 	list_for_each(vol, j->pool->up)
-		if (pool_has(j->pool, vol) && !vol->removed)
+		if (pool_has(j->pool, vol) && group_matters(vol))
 			judge_group(j, vol, vol->name);
 }
 
@@ -102,6 +102,27 @@ static void judge_damaged(struct judge *j)
 bool judge_is_stray(const struct pool_facts *facts, const u8 *uuid)
 {
 	return !facts->unread && !catalog_volume(facts->pool->catalog, uuid);
+}
+
+/* A volume can be deleted or rescued while a machine that is cut off has its device. */
+static void judge_dead_devices(struct judge *j)
+{
+	list_for_each(vol, j->pool->up) {
+		enum raftblk_cause cause = group_cause(vol);
+		const struct pool_volume *v;
+		u8 uuid[16];
+
+		if (!pool_has(j->pool, vol) || vol->bare ||
+		    raftblk_cause_grade(cause) < RAFTBLK_GRADE_STOPPED ||
+		    member_parse_hex(vol->uuid, uuid, sizeof(uuid)))
+			continue;
+		v = catalog_volume(j->pool->catalog, uuid);
+		if (!v)
+			judge_group(j, vol, vol->name);
+		else if (v->state == VOLUME_DELETED)
+			emit(j, FINDING(j->pool, cause, .name = vol->name), CONDITION_DEAD_DEVICE,
+			     ADVICE_CLOSE_HERE);
+	}
 }
 
 /* ---- the verdict ---- */
@@ -153,6 +174,8 @@ struct pool_verdict judge_pool(const struct pool_facts *facts, finding_fn *found
 		     CONDITION_NO_DEVICE, ADVICE_UP);
 	judge_damaged(&j);
 	judge_volumes(&j);
+	if (!facts->unread)
+		judge_dead_devices(&j);
 	for (u32 i = 0; i < thin->nr; i++)
 		if (judge_is_stray(facts, thin->lv[i].uuid))
 			emit(&j, FINDING(j.pool, RAFTBLK_CAUSE_NONE, .name = thin->lv[i].path),

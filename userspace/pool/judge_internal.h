@@ -29,6 +29,12 @@ void judge_emit(struct judge *j, const struct finding *f);
 enum raftblk_cause group_cause(const struct nl_volume *group);
 void finding_from_group(struct finding *f, const struct nl_volume *group);
 
+/* A copy that has left its volume is no trouble, unless it still has the device. */
+static inline bool group_matters(const struct nl_volume *group)
+{
+	return !group->removed || !group->bare;
+}
+
 /* judge_machine.c */
 
 void judge_machine(struct judge *j, const struct sight_machine *m);

@@ -96,10 +96,12 @@ static void state_failed(struct finding *f, enum which which)
 	state_if_any(f, CONDITION_COPY_BAD, find(f, which, STATE(BAD)));
 }
 
+/* A leader misses a copy before the root misses its machine.  Only that one can blame its disk. */
 static void advise_repair(struct finding *f, enum which which)
 {
 	advise_if_any(f, ADVICE_START, find(f, which, STATE(AWAY)));
-	advise_if_any(f, ADVICE_CHECK_DISK, find(f, which, FAILED));
+	advise_if_any(f, ADVICE_CHECK_DISK, find(f, which, FAILED & ~STATE(BAD)));
+	advise_if_any(f, ADVICE_ASK_MACHINE, find(f, which, STATE(BAD)));
 }
 
 /* ---- before and after its life ---- */
@@ -170,7 +172,8 @@ static void judge_without_spare(struct finding *f)
 		if (machine_unfit(f->pool->sight, f->pool->catalog, failed.id[i], 0) == FIT)
 			ids_add(&in_place, failed.id[i]);
 	if (in_place.nr + find(f, WANTED, STATE(GOOD) | COMING).nr >= f->volume->copies) {
-		advise(f, ADVICE_AWAIT_REBUILD, .on = in_place);
+		if (failed.nr > find(f, WANTED, STATE(BAD)).nr)
+			advise(f, ADVICE_AWAIT_REBUILD, .on = in_place);
 	} else {
 		state(f, CONDITION_NO_SPARE);
 		advise(f, ADVICE_ADD_MACHINE);
@@ -287,7 +290,7 @@ static void judge_local(struct finding *f, const struct nl_volume *group)
 {
 	enum raftblk_cause cause = RAFTBLK_CAUSE_NONE;
 
-	if (group && !group->removed)
+	if (group && group_matters(group))
 		cause = group_cause(group);
 	/* While a copy moves, the old one may be away, and the catalog says more about that. */
 	if (cause == RAFTBLK_CAUSE_AWAY && find(f, UNWANTED, STATE(AWAY)).nr)

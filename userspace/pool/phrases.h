@@ -27,6 +27,7 @@
 	X(NO_TEND, "tend does not run on this machine, so no copy is made, replaced or freed here") \
 	X(NO_CLIENT_TEND, "tend does not run on this machine, so its devices do not follow the pool") \
 	X(NO_DEVICE, "attached on this machine, but without a device") \
+	X(DEAD_DEVICE, "deleted, and its device on this machine does not work") \
 	X(STRAY, "on this machine, but not in the list of volumes, so the pool neither repairs " \
 	  "nor frees that") \
 	/* any machine */ \
@@ -91,6 +92,7 @@
 	X(ON_LEADER, " on the pool's leader") \
 	X(START_TEND, "run 'systemctl start raftblk-tend@{pool}'") \
 	X(UP, "'raftblk up {pool}' brings up the devices, or says why not") \
+	X(CLOSE_HERE, "unmount or close it here") \
 	X(KEEP_STRAY, "it may be the last copy of a volume, so keep it until you know; 'raftblk " \
 	  "help rescue' says how to get at its data") \
 	X(ADD_MACHINE, "let another machine join ('raftblk token {pool}' says how), or make room " \
@@ -104,6 +106,8 @@
 	  "{pool} --undrain {hosts}'") \
 	X(UNDRAIN, "'raftblk balance {pool} --undrain {hosts}' ends the drain") \
 	X(CHECK_DISK, "check the disk, the thin pool and dmesg on {hosts}") \
+	X(ASK_MACHINE, "look again in a moment, because {hosts} may have just stopped or started; " \
+	  "if this lasts, run 'raftblk status {pool}' there, and check the network") \
 	X(CHECK_NETWORK, "check the network of {hosts}") \
 	X(CHECK_TEND, "see 'systemctl status raftblk-tend@{pool}' there") \
 	X(AWAIT_TEND, "if this lasts, see 'systemctl status raftblk-tend@{pool}' on {hosts}") \

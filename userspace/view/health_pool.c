@@ -61,11 +61,17 @@ static void tell_root_waits(const struct view *v, struct health *h)
 static void tell_copy_fault(const struct view *v, struct health *h)
 {
 	const char *pool = v->vol->pool;
+	bool has_device = !v->vol->bare && !member_is_client(v->vol);
 
 	h->next[0] = 0;
 	if (h->verdict.cause == RAFTBLK_CAUSE_REMOVED) {
 		strcpy(h->why, member_is_client(v->vol) ? "this machine was removed from the pool" :
 		       "the copy on this machine has left the volume");
+		if (has_device) {
+			add(h->why, ", so its device fails all I/O");
+			add(h->next, "unmount or close the volume here, and the pool makes a new device");
+			return;
+		}
 		if (!member_is_client(v->vol))
 			add(h->next, "the pool frees it by itself; ");
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_SUPERSEDED) {

@@ -232,10 +232,12 @@ static void test_moving(void)
 
 static void test_in_place(void)
 {
-	static const enum own steps[] = { OWN_BROKEN, OWN_NONE, OWN_WORKS };
+	static const enum own steps[] = { OWN_BROKEN, OWN_NONE };
 
 	begin(3);
 	volume_place(db, 3)->seen = SEEN_BAD;
+	says("only the leader misses a copy, as just after a power cut", "tank DEGRADED: db: 2 of 3",
+	     "n3 may have just stopped or started", "!disk", "!another machine", "!no other machine");
 	for (u32 i = 0; i < ARRAY_SIZE(steps); i++) {
 		volume_place(db, 3)->own = steps[i];
 		says("a copy is built again in its place", "tank DEGRADED: db: 2 of 3 copies work",
@@ -339,6 +341,22 @@ static void test_here(void)
 	says("the module knows more", "tank DEGRADED: db: blocks are missing");
 }
 
+static void test_dead_device(void)
+{
+	begin(3);
+	add_up("fault", "removed", "it has left");
+	field_set(r->pool.up, removed, true);
+	says("a bare copy has left", "tank OK: 3 machines");
+	field_set(r->pool.up, bare, false);
+	says("a copy has left with its device", "tank FAULT: db: it has left", "Cause: removed");
+	db->state = VOLUME_DELETED;
+	says("the volume is deleted too", "tank FAULT: db: deleted, and its device");
+	r->pool.catalog->nr--;
+	says("its record is gone", "tank FAULT: db: it has left");
+	r->facts.unread = -EACCES;
+	says("any user sees that", "tank FAULT: db: it has left", "!Also: db");
+}
+
 static void without_catalog(int err)
 {
 	begin(3);
@@ -376,6 +394,7 @@ void test_report(void)
 	test_stopped();
 	test_unfinished();
 	test_here();
+	test_dead_device();
 	test_unread();
 	report_free(r);
 	r = NULL;
