@@ -13,6 +13,7 @@
 #include "../../userspace/disk/ticket.h"
 #include "../../userspace/lib/systemd.h"
 #include "../../userspace/module/features.h"
+#include "../../userspace/module/hostnames.h"
 #include "../../userspace/service/fstab.h"
 #include "../../userspace/service/service.h"
 #include "world.h"
@@ -38,6 +39,9 @@ REPLACE_BY((bool)true, systemd_start_tend, const char *name)
 REPLACE_BY(NOTHING, service_restart, const char *name)
 REPLACE_BY(NOTHING, fstab_forget, const char *name)
 REPLACE_BY((bool)false, fstab_misses_pooled, const char *name, char *advice)
+REPLACE_BY(NOTHING, pool_learn_names, const struct pool *p)
+REPLACE_BY((bool)false, hostname_of, const char *pool, u32 machine, struct hostname *h)
+REPLACE_BY((bool)false, hostname_find, struct nl_volume *v, struct nl_member *m, struct hostname *h)
 REPLACE_BY((bool)false, ticket_exists, const char *name)
 REPLACE_BY((bool)false, home_in_use, const char *path)
 REPLACE_BY(NOTHING, home_here, const char *path, struct raftblk_home *home)

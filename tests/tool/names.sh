@@ -61,4 +61,42 @@ refused "a member is no client" 1 "n2 is a member" node $CLIENT n2
 sed -i 's/"name":"vol0"/&,"pool":"tank"/' "$TMP/volume"
 refused "in a pool, addresses are listed" 1 "these: n1-san .10.0.0.1:7450., n2 .10.0.0.2:7450.," node $MEMBER wrong
 refused "also for a name of two machines" 1 "address: 10.0.0.2:7450, 10.0.0.3:7450$" node $MEMBER db
+
+# The machines of a pool report their host names.  /etc/hosts has only the fourth one, as n2.
+mount -t tmpfs none /run || exit
+cat > "$TMP/volume" <<END
+{"name":"tank","is_pool":true,"members":[$(member 1 10.9.0.1 7450 true),$(member 2 10.9.0.2),
+$(member 3 10.9.0.3),$(member 4 10.0.0.2),$(member 5 10.9.0.3 7451)],"clients":[$(client 11 mail)]}
+END
+report() { hostname "$1" && "$O/userspace/toolunit" --learn "$TMP/volume" "$@"; }
+report ada bob cy dan cy
+means $ANY "2 bob" 2 BOB bob:7450 10.9.0.2
+means $ANY "4 n2" dan
+means $ANY "5 cy:7451" cy:7451
+refused "a machine that has joined again" 1 "node id: 3, 5$" node $ANY cy
+report ada Cy cy dan eve
+refused "equal host names" 1 "node id: 2, 3$" node $ANY cy
+means $ANY "2 10.9.0.2" 2
+means $ANY "3 10.9.0.3:7450" 3
+report ada "" cy
+refused "also if one profile gets lost" 1 "node id: 2, 3$" node $ANY cy
+report ada ada
+refused "also if one is this machine" 1 "node id: 1, 2$" node $ANY ada
+means $ANY "1 10.9.0.1" 1
+report ada db
+refused "a host name that is another machine's alias" 1 "node id: 2, 4$" node $ANY db
+for odd in n2 mail 3 10.9.0.1 any --yes '(none)' 'a b' a:1 a,b $'a\e[2J' "$(printf 'a%063d' 0)"; do
+	report ada "$odd"
+	check "the host name ${odd@Q} is not shown" test "$(node $ANY 2)" = "2 10.9.0.2"
+	check "nor taken" test "$(node $ANY "$odd" 2>&1)" != "2 10.9.0.2"
+done
+report localhost localhost
+refused "nobody is localhost" 1 "no member is called" node $ANY localhost
+
+report ada bob
+echo '{"name":"db","pool":"tank","members":[{"id":1,"machine":2,"address":{"ip":"10.9.0.2","port":7450}},
+{"id":2,"machine":1,"address":{"ip":"10.9.9.9","port":7450}}]}' > "$TMP/volume"
+means $ANY "1 bob" bob 1
+means $ANY "2000002 bob" 2000002
+refused "a name does not pass to another address" 1 "no member is called" node $ANY ada
 end

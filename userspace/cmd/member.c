@@ -37,10 +37,12 @@ struct request {
 static int member_list(struct target *t, const struct request *q)
 {
 	status_members(t->vol);
-	if (q->a->opt[OPT_JSON])
+	if (q->a->opt[OPT_JSON]) {
+		members_use_local_names(t->vol);
 		j_print(spec_json_list(t->vol->members));
-	else
+	} else {
 		status_show_members(t->vol);
+	}
 	return EXIT_OK;
 }
 

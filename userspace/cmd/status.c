@@ -9,6 +9,7 @@
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../module/whole.h"
+#include "../pool/fence.h"
 #include "../pool/report.h"
 #include "../view/metrics.h"
 #include "../view/status.h"
@@ -82,10 +83,20 @@ static void show_settings(struct nl_volume *vol)
 	report_free(r);
 }
 
+static int observe(struct target *t, struct nl_volume **volumes)
+{
+	int ret = target_connect(t, false) ?: whole_show(t->nl, target_or_all(t), volumes);
+
+	if (!ret)
+		list_for_each(vol, *volumes)
+			pooled_observe_fence(t->nl, vol);
+	return ret;
+}
+
 static int run_status(struct target *t, const struct args *a)
 {
 	struct nl_volume *volumes __put = NULL;
-	int ret = target_connect(t, false) ?: whole_show(t->nl, target_or_all(t), &volumes);
+	int ret = observe(t, &volumes);
 
 	if (ret) {
 		first_tell(t->name);
@@ -113,7 +124,8 @@ static void print_pool_metrics(struct nl_volume *volumes)
 
 	list_for_each(vol, volumes) {
 		reports[nr] = report_take(vol, false);
-		nr += !!reports[nr];
+		if (reports[nr])
+			members_use_local_names(reports[nr++]->pool.root);
 	}
 	report_metrics(reports, nr);
 	while (nr--)
@@ -124,12 +136,14 @@ static void print_pool_metrics(struct nl_volume *volumes)
 static int run_metrics(struct target *t, const struct args *a)
 {
 	struct nl_volume *volumes __put = NULL;
-	int ret = target_connect(t, false) ?: whole_show(t->nl, target_or_all(t), &volumes);
+	int ret = observe(t, &volumes);
 
 	(void)a;
 	if (!ret) {
-		list_for_each(vol, volumes)
+		list_for_each(vol, volumes) {
 			status_complete(vol);
+			members_use_local_names(vol);
+		}
 		metrics_print(volumes);
 		print_pool_metrics(volumes);
 	}
@@ -166,6 +180,9 @@ const struct verb status_verb = {
 	"\n"
 	"A volume with shards is as well as the worst of them. The line says which machines\n"
 	"may fail, and the list how many copies each machine has.\n"
+	"\n"
+	"In a pool, the cause and each remedy follow on lines of their own. Further troubles\n"
+	"stand below the tables. A machine that /etc/hosts lacks is shown by its host name.\n"
 	"\n"
 	"A pool is as well as the worst of its machines and volumes. It has a line for each.\n"
 	"PROMISED is what a machine's copies take when they are full, and may be more than its\n"

@@ -28,10 +28,11 @@ static void tell_leader(const struct target *t, u32 id, bool already)
 		  member_has_flag(owner, RAFTBLK_MEMBER_NEW);
 	if (returns)
 		printf("%s leads %s for a moment only, because %s has the volume open. To change that, "
-		       "unmount or close the volume there.\n", HOST_TEXT(member_find(vol, id)), name,
-		       HOST_TEXT(owner));
+		       "unmount or close the volume there.\n", NAME_TEXT(vol, member_find(vol, id)), name,
+		       NAME_TEXT(vol, owner));
 	else
-		printf("%s leads %s%s\n", HOST_TEXT(member_find(vol, id)), name, already ? " already" : "");
+		printf("%s leads %s%s\n", NAME_TEXT(vol, member_find(vol, id)), name,
+		       already ? " already" : "");
 }
 
 static int run_transfer(struct target *t, const struct args *a)

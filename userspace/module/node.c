@@ -8,6 +8,7 @@
 #include "../lib/address.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
+#include "hostnames.h"
 #include "node.h"
 #include "volume.h"
 
@@ -99,6 +100,24 @@ static enum fit member_fit(const struct hunt *h, const struct raftblk_addr *addr
 	       (self && host_is_alias(h->host, own)) ? FIT_OTHER_NAME : FIT_NONE;
 }
 
+/* Any number of machines may be called "localhost", and the list of names does not show that. */
+static bool may_use_own_name(struct nl_volume *vol, struct nl_member *m)
+{
+	struct hostname reported;
+
+	return m->self && (!hostname_find(vol, m, &reported) || hostname_is_usable(reported.name));
+}
+
+/* A reported name that is not shown counts too, so that all machines with that name are found. */
+static enum fit reported_fit(const struct hunt *h, struct nl_volume *vol, struct nl_member *m)
+{
+	struct hostname reported;
+
+	return (!h->port || h->port == m->address.port) && hostname_is_usable(h->host) &&
+	       hostname_find(vol, m, &reported) && host_same(h->host, reported.name) ?
+	       FIT_OTHER_NAME : FIT_NONE;
+}
+
 /* The names of two clients may differ only in case. */
 static void hunt_client(struct hunt *h, u32 id, const char *name)
 {
@@ -139,8 +158,10 @@ int node_find(struct nl_volume *vol, enum node_kinds kinds, const char *text, u3
 	list_for_each(node, vol->members) {
 		if (address_from_module(&node->address, &addr))
 			continue;
-		member_host(node, shown);
-		hunt_note(&h, node->id, &addr, shown, member_fit(&h, &addr, shown, node->self));
+		member_name(vol, node, shown);
+		hunt_note(&h, node->id, &addr, shown,
+			  member_fit(&h, &addr, shown, may_use_own_name(vol, node)) ?:
+			  reported_fit(&h, vol, node));
 	}
 	if (member_is_client(vol))
 		hunt_client(&h, vol->node_id, vol->client_name);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Which node does a user mean?  A machine is called by its address, by the name that 'status'
- * shows, or by any word on a line of /etc/hosts that has one of these.  A port may follow.  DNS is
- * not asked: fencing must not wait for it, and a wildcard there would turn a typing error into a
- * member.
+ * shows, by any word on a line of /etc/hosts that has one of these, or by the host name that it has
+ * reported to its pool.  A port may follow.  DNS is not asked: fencing must not wait for it, and a
+ * wildcard there would turn a typing error into a member.
  *
  * The functions return EXIT_OK, or an exit code after an error message.  They never guess.
  */

@@ -9,6 +9,7 @@
 #include "../../kernel/uapi/raftblk_disk.h"
 #include "../lib/address.h"
 #include "../lib/file.h"
+#include "hostnames.h"
 #include "volume.h"
 
 struct nl_volume *volume_or_empty(struct nl *nl, const struct group *group)
@@ -108,21 +109,35 @@ char *member_host(struct nl_member *member, char *buf)
 	return buf;
 }
 
-static char *shown_host(struct nl_member *m, char *buf)
+char *member_name(struct nl_volume *vol, struct nl_member *m, char *buf)
+{
+	struct hostname reported;
+	struct raftblk_addr addr;
+
+	if (!m || !hostname_find(vol, m, &reported) || address_from_module(&m->address, &addr))
+		return member_host(m, buf);
+	if (!address_host(&addr, buf) && reported.shown)
+		strcpy(buf, reported.name);
+	return buf;
+}
+
+static char *shown_host(struct nl_volume *vol, struct nl_member *m, char *buf)
 {
 	if (!m || !m->has.host)
-		return member_host(m, buf);
+		return member_name(vol, m, buf);
 	snprintf(buf, ADDRESS_HOST, "%s", m->host);
 	return buf;
 }
 
 struct nl_member *member_twin(struct nl_volume *vol, struct nl_member *member)
 {
+	const char *ip = member->address.ip;
 	char host[ADDRESS_HOST], other[ADDRESS_HOST];
 
-	shown_host(member, host);
+	shown_host(vol, member, host);
 	list_for_each(m, vol->members)
-		if (m != member && !strcasecmp(shown_host(m, other), host))
+		if (m != member && ((ip[0] && !strcmp(m->address.ip, ip)) ||
+				    !strcasecmp(shown_host(vol, m, other), host)))
 			return m;
 	return NULL;
 }
@@ -132,7 +147,7 @@ static void name_member(struct nl_volume *vol, struct nl_member *m, char *buf)
 {
 	struct nl_member *twin = m && !vol->has.pool ? member_twin(vol, m) : NULL;
 	struct raftblk_addr addr;
-	size_t len = strlen(shown_host(m, buf));
+	size_t len = strlen(shown_host(vol, m, buf));
 
 	if (!twin || address_from_module(&m->address, &addr))
 		return;
@@ -143,18 +158,27 @@ static void name_member(struct nl_volume *vol, struct nl_member *m, char *buf)
 		sprintf(buf + len, ":%u", addr.port);
 }
 
+/* The module names a machine without a copy by its address.  A client may not know that @ip. */
+static bool name_machine(struct nl_volume *vol, u32 machine, const char *ip, char *buf)
+{
+	struct nl_member m = { .machine = machine, .address.ip = ip };
+	struct hostname reported;
+	struct raftblk_addr addr;
+
+	if (!ip[0] && vol->has.pool && hostname_of(vol->pool, machine, &reported))
+		m.address.ip = reported.ip;
+	return !address_from_module(&m.address, &addr) && member_name(vol, &m, buf);
+}
+
 char *member_user(struct nl_volume *vol, u64 id, char *buf)
 {
 	struct nl_client *client = list_find(vol->clients, id, id);
 	struct nl_member *m = member_find(vol, id);
 	const char *ip = id == vol->node_id ? vol->client_name : client ? client->name : "";
-	struct raftblk_addr addr;
 
-	/* In a pool, the module names a machine without a copy by its address. */
-	if (id > RAFTBLK_MACHINE_IDS &&
-	    !address_from_module(&(struct nl_address){ .ip = ip }, &addr))
-		address_host(&addr, buf);
-	else if (client)
+	if (id > RAFTBLK_MACHINE_IDS && name_machine(vol, id - RAFTBLK_MACHINE_IDS, ip, buf))
+		return buf;
+	if (client)
 		snprintf(buf, ADDRESS_HOST, "client %s", client->name);
 	else if (member_is_client(vol) && id == vol->node_id)
 		snprintf(buf, ADDRESS_HOST, "client %s", vol->client_name);
@@ -163,6 +187,12 @@ char *member_user(struct nl_volume *vol, u64 id, char *buf)
 	else
 		name_member(vol, m, buf);
 	return buf;
+}
+
+void members_use_local_names(struct nl_volume *vol)
+{
+	list_for_each(m, vol->members)
+		field_set_text(m, host, HOST_TEXT(m));
 }
 
 char *member_node(struct nl_volume *vol, u64 id, char *buf)

@@ -51,6 +51,13 @@ u64 member_holder(struct nl_volume *vol, u64 but);
 char *member_host(struct nl_member *member, char *buf);
 #define HOST_TEXT(member)	member_host(member, (char[ADDRESS_HOST]){ })
 
+/* The same, but in a pool, a machine that /etc/hosts lacks has the name that it has reported. */
+char *member_name(struct nl_volume *vol, struct nl_member *m, char *buf);
+#define NAME_TEXT(vol, m)	member_name(vol, m, (char[ADDRESS_HOST]){ })
+
+/* Set each "host" to member_host(), for JSON and metrics.  A reported name may not resolve here. */
+void members_use_local_names(struct nl_volume *vol);
+
 /* Another member that seems to be on the machine of @member, or NULL. */
 struct nl_member *member_twin(struct nl_volume *vol, struct nl_member *member);
 

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
+#include <inttypes.h>
+#include <string.h>
 
 #include "../cluster/ask.h"
+#include "../lib/file.h"
+#include "../lib/text.h"
 #include "fence.h"
 
 int user_ids_find(struct nl *nl, const char *pool, const u8 *uuid, u32 user, struct user_ids *ids)
@@ -64,4 +68,28 @@ int pool_unfence(struct pool *p, const struct pool_volume *v, const struct user_
 			err = ask_unfence(p, v, &(struct raftblk_change){ .to = f->ids.id[i],
 									  .fenced_at = f->at[i] });
 	return err;
+}
+
+/*
+ * A client hears of a fence when a request fails, and of its end only with the next request.  So
+ * the leader has to confirm it.  To ask for every device would wake all idle volumes.
+ */
+void pooled_observe_fence(struct nl *nl, struct nl_volume *vol)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_UNFENCE, .to = vol->node_id };
+	struct nl_client *self;
+	char state[16];
+
+	if (!vol->has.pool || !member_is_client(vol) || !vol->quorum)
+		return;
+	read_first_line(FORMAT("/sys/block/raftblk%" PRIu64 "/raftblk/state", vol->minor), state,
+			sizeof(state));
+	if (strcmp(state, "fenced") || ask_change(nl, GROUP_OF(vol), &c) != -ESTALE)
+		return;
+	self = field_append(vol, clients, &spec_set_client);
+	field_set(self, id, vol->node_id);
+	field_set_text(self, name, vol->client_name);
+	field_set(self, connected, true);
+	field_set(self, writes, false);
+	field_set(self, fenced, true);
 }

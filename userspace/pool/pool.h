@@ -66,6 +66,9 @@ bool pool_hears(const struct pool *p, u32 id);
 /* What to call the machine or client @id.  The text lasts until the end of the caller's block. */
 #define pool_host(p, id)	member_user((p)->root, id, (char[ADDRESS_HOST]){ })
 
+/* names.c: cache the host names of @p->catalog for all commands, see module/hostnames.h. */
+void pool_learn_names(const struct pool *p);
+
 /* look.c */
 
 /* Renew @p->root, and the machines and clients of @p->sight.  This prints nothing: 0 or -errno. */

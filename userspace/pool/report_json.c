@@ -12,6 +12,7 @@ static void fill_machine(struct json_object *j, const struct report *r,
 
 	j_set_u64(j, "id", m->id);
 	j_set_str(j, "host", pool_host(&r->pool, m->id));
+	j_set_str(j, "hostname", noted->profile.host);
 	j_set_bool(j, "away", m->away);
 	j_set_bool(j, "drained", noted->drained);
 	j_set_u64(j, "copies", catalog_copies(r->pool.catalog, m->id));
@@ -58,7 +59,7 @@ static void fill_volume(struct json_object *j, const struct report *r, const str
 
 struct json_object *report_json(const struct report *r)
 {
-	struct json_object *j = json_object_new_object(), *list;
+	struct json_object *j = json_object_new_object(), *list, *machines;
 	const struct catalog *c = r->pool.catalog;
 	const struct thin *t = r->pool.thin;
 	u64 after = catalog_replace_after(c);
@@ -70,11 +71,13 @@ struct json_object *report_json(const struct report *r)
 	for (const struct lv *lv = t->lv; lv < t->lv + t->nr; lv++)
 		if (judge_is_stray(&r->facts, lv->uuid))
 			json_object_array_add(list, json_object_new_string(lv->path));
-	list = j_array(j, "machines");
-	sight_for_each_machine(m, r->pool.sight)
-		fill_machine(j_append(list), r, m);
+	machines = j_array(j, "machines");
 	list = j_array(j, "volumes");
 	catalog_for_each(record, c, RECORD_VOLUME)
 		fill_volume(j_append(list), r, &record->volume);
+	/* Only the sentences above have the names for people. */
+	members_use_local_names(r->pool.root);
+	sight_for_each_machine(m, r->pool.sight)
+		fill_machine(j_append(machines), r, m);
 	return j;
 }

@@ -8,6 +8,7 @@
 #include "../lib/clock.h"
 #include "../view/status.h"
 #include "devices.h"
+#include "fence.h"
 #include "presence.h"
 #include "report.h"
 #include "store.h"
@@ -55,10 +56,6 @@ static void take(struct report *r, bool thorough)
 	struct pool *p = &r->pool;
 
 	r->facts.holder = thorough ? find_holder(p) : 0;
-	status_complete(p->root);
-	list_for_each(vol, p->up)
-		if (pool_has(p, vol))
-			status_complete(vol);
 	for_each_attached(attached, p->uuid)
 		if (!pool_device_up(p, attached->uuid) && r->facts.nr_deviceless < SIGHT_COPIES)
 			strcpy(r->facts.deviceless[r->facts.nr_deviceless++], attached->name);
@@ -66,6 +63,16 @@ static void take(struct report *r, bool thorough)
 	if (thorough && may_ask_lvm(p))
 		thin_peek(p->thin, p->uuid, p->root->path);
 	r->facts.unread = read_catalog(p);
+	/* That may have taken seconds, and the catalog may know of a machine that has just died. */
+	if (!r->facts.unread && !pool_look_at_root(p))
+		pool_learn_names(p);
+	status_complete(p->root);
+	list_for_each(vol, p->up) {
+		if (!pool_has(p, vol))
+			continue;
+		pooled_observe_fence(p->nl, vol);
+		status_complete(vol);
+	}
 	r->facts.tended = presence_test(PRESENCE_TEND, p->name);
 }
 

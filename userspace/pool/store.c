@@ -157,6 +157,8 @@ int store_read(struct pool *p)
 
 	if (err == -EUCLEAN)
 		err = await_others(p);
+	if (!err)
+		pool_learn_names(p);
 	return !err || (err == -EUCLEAN && p->rescues) ? EXIT_OK : explain(p, err);
 }
 

@@ -40,11 +40,12 @@ static int extend(struct pool *p, const struct pool_volume *v)
 
 static int ask_group(struct pool *p, const struct pool_volume *v, struct raftblk_change *c)
 {
+	struct nl_volume *copy = pool_copy_up(p, v->uuid);
 	int err = ask_change(p->nl, POOLED_GROUP(p->name, v->uuid), c);
 
-	if (err && c->who)
-		return fail(EXIT_ERROR, "%s/%s cannot grow yet, because of its member %u: %s", p->name,
-			    v->name, c->who, strerror(-err));
+	if (err && c->who && copy)
+		return fail(EXIT_ERROR, "%s/%s cannot grow yet, because of its copy on %s: %s", p->name,
+			    v->name, USER_TEXT(copy, c->who), strerror(-err));
 	return pooled_fail(p, v->name, err);
 }
 
@@ -277,6 +278,8 @@ static void tend_round(struct pool *p, struct tally *t)
 		has_catalog = false;
 		t->failed++;
 	}
+	if (has_catalog)
+		pool_learn_names(p);
 	do_chores(p, has_catalog ? p->catalog : NULL, false, t);
 }
 

@@ -23,10 +23,9 @@ void catchup_add_left(char *text, size_t size, u64 ms)
 		text_add(text, size, ", %" PRIu64 " days left", m / 60 / 24 + 1);
 }
 
-char *catchup_text(struct nl_catchup *catchup, char *text)
+char *catchup_text(struct nl_catchup *catchup, const char *source, char *text)
 {
 	u64 done = catchup->done, total = catchup->total;
-	u64 source = catchup->source;
 	bool over = total && done >= total;
 	char bar[PROGRESS_BAR];
 
@@ -37,8 +36,8 @@ char *catchup_text(struct nl_catchup *catchup, char *text)
 	if (!over && catchup->has.left_ms)
 		catchup_add_left(text, CATCHUP_TEXT, catchup->left_ms);
 	add(text, ", %s received", SIZE_TEXT(catchup->received));
-	if (source && !over)
-		add(text, ", now from node %" PRIu64, source);
+	if (catchup->source && !over)
+		add(text, ", now from %s", source);
 	if (over)
 		add(text, "; the newest writes follow");
 	return text;

@@ -7,8 +7,8 @@
 
 #define CATCHUP_TEXT	256
 
-/* Describe a volume's "catchup" in one line.  @text: CATCHUP_TEXT bytes. */
-char *catchup_text(struct nl_catchup *catchup, char *text);
+/* Describe a volume's "catchup" in one line.  @source: its name.  @text: CATCHUP_TEXT bytes. */
+char *catchup_text(struct nl_catchup *catchup, const char *source, char *text);
 
 /* Append how long the rest takes: ", 3 min left".  @size: room in @text */
 void catchup_add_left(char *text, size_t size, u64 ms);

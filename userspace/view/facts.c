@@ -63,7 +63,8 @@ void facts_read(struct nl_volume *vol, struct raftblk_facts *f)
 		.fault = vol->fault,
 		.removed = vol->removed,
 		.superseded = vol->has.elsewhere,
-		.fenced = vol->fenced || or_zero(member_self(vol), fenced),
+		.fenced = vol->fenced || or_zero(member_self(vol), fenced) ||
+			  or_zero(list_find(vol->clients, id, vol->node_id), fenced),
 		.disk_hangs = max(vol->disk_silent, vol->log_silent) > DISK_SILENT_MS,
 		.quorum = vol->quorum,
 		.far_leader = vol->quorum ? 0 : vol->far_leader,

@@ -350,7 +350,7 @@ void health_add_ask(char *text, const struct view *v, u32 i)
 {
 	char ask[HEALTH_TEXT] = "";
 
-	add(ask, "'raftblk status %s' on %s says more", v->vol->name, host(v, i));
+	add(ask, "'raftblk status %s' on %s says more", FULL_NAME(v->vol), host(v, i));
 	if (!strstr(text, ask))
 		add(more(text, "; "), "%s", ask);
 }
@@ -590,6 +590,12 @@ static bool is_fenced(struct nl_member *m)
 	return m->fenced;
 }
 
+/* In a pool, a fence holds for both ids of a machine. */
+static bool is_fenced_as_member(struct nl_volume *vol, struct nl_client *client)
+{
+	return or_zero(list_find(vol->members, machine, client->id - RAFTBLK_MACHINE_IDS), fenced);
+}
+
 static void add_fenced(char *text, const struct view *v)
 {
 	u32 fenced = those(v, is_fenced);
@@ -597,8 +603,8 @@ static void add_fenced(char *text, const struct view *v)
 	if (fenced)
 		add(text, "; %s %s fenced", names(v, fenced, "and"), hweight32(fenced) > 1 ? "are" : "is");
 	list_for_each(client, v->vol->clients)
-		if (client->fenced)
-			add(text, "; client %s is fenced", client->name);
+		if (client->fenced && !is_fenced_as_member(v->vol, client))
+			add(text, "; %s is fenced", USER_TEXT(v->vol, client->id));
 }
 
 /* A client may be switched off at any time, so this does not change the grade. */
@@ -609,10 +615,11 @@ static void add_lost_writers(const struct view *v, struct health *h)
 	list_for_each(client, v->vol->clients) {
 		if (!client->writes || client->connected)
 			continue;
-		add(h->why, "; client %s has the right to write, but is not connected to the leader",
-		    client->name);
+		add(h->why, "; %s has the right to write, but is not connected to the leader",
+		    USER_TEXT(v->vol, client->id));
 		add(more(h->next, "; "), "if %s is to use the volume, 'raftblk status %s' there says more",
-		    client->name, v->vol->name);
+		    client->id > RAFTBLK_MACHINE_IDS ? USER_TEXT(v->vol, client->id) : client->name,
+		    v->vol->name);
 	}
 }
 

@@ -14,13 +14,22 @@ static void tell_removed(const struct view *v, struct health *h)
 
 static void tell_fenced(const struct view *v, struct health *h)
 {
-	u64 owner = v->vol->owner;
+	u64 owner = v->vol->owner, self = v->vol->node_id;
+	bool has_ticket = member_has_ticket(v->vol);
 
-	if (owner && owner != v->vol->node_id)
+	if (or_zero(list_find(v->vol->clients, id, self), fenced)) {
+		add(h->why, "this machine is fenced, so it can neither read nor write the volume");
+		add(h->next, "end the programs that use the volume here, and unmount it; then run 'raftblk "
+		    "unfence %s %s'%s", FULL_NAME(v->vol),
+		    has_ticket ? v->vol->client_name : USER_TEXT(v->vol, self),
+		    has_ticket ? " on a machine with a copy" : "");
+		return;
+	}
+	if (owner && owner != self)
 		add(h->why, "%s has the volume, and ", USER_TEXT(v->vol, owner));
 	add(h->why, "programs that use the volume here get errors");
 	add(h->next, "end these programs, and unmount the volume here; if this client is fenced, 'raftblk "
-	    "status %s' on a member says so", v->vol->name);
+	    "status %s' on a member says so", FULL_NAME(v->vol));
 }
 
 void health_add_holders(const struct view *v, char *text, char *next)

@@ -24,6 +24,9 @@ struct view {
 	time_t now;
 };
 
+/* The name that works on each machine, also where a volume of a pool is not attached */
+#define FULL_NAME(vol)	FORMAT("%s%s%s", (vol)->pool, (vol)->has.pool ? "/" : "", (vol)->name)
+
 /* Sets of members are as in verdict.h. */
 #define for_each_in(i, set)	for (u32 i = 0; i < RAFTBLK_MAX_MEMBERS; i++) if ((set) & (1U << i))
 

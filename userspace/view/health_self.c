@@ -114,7 +114,8 @@ void health_judge_self(struct nl_volume *vol, struct health *h)
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_FENCED && or_zero(member_self(vol), fenced)) {
 		add(h->why, "this machine is fenced, so it can neither read nor write the volume");
 		add(h->next, "end the programs that use the volume here, and unmount it; then run 'raftblk "
-		    "unfence %s %" PRIu64 "'", name, vol->node_id);
+		    "unfence %s %s'", FULL_NAME(vol),
+		    vol->has.pool ? USER_TEXT(vol, vol->node_id) : FORMAT("%" PRIu64, vol->node_id));
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_FENCED) {
 		if (owner && owner != or_zero(member_self(vol), id))
 			add(h->why, "%s has taken over the volume, and ", USER_TEXT(vol, owner));

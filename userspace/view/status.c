@@ -29,7 +29,7 @@ struct nl_member *status_members(struct nl_volume *vol)
 {
 	list_for_each(m, vol->members) {
 		field_set_text(m, part, member_part(m));
-		field_set_text(m, host, HOST_TEXT(m));
+		field_set_text(m, host, NAME_TEXT(vol, m));
 	}
 	return vol->members;
 }
@@ -77,6 +77,7 @@ struct json_object *status_json(struct nl_volume *volumes)
 		struct json_object *j, *mounts;
 
 		status_complete(vol);
+		members_use_local_names(vol);
 		j = spec_json(vol);
 		mounts = mounts_of(vol);
 		if (mounts)
@@ -253,11 +254,9 @@ void status_show_catchup(struct nl_volume *vol)
 	list_for_each(m, vol->members) {
 		struct nl_catchup shown = m->self ? vol->catchup : m->catchup;
 
-		/* Machines have the numbers that they have in the pool. */
-		if (vol->has.pool)
-			shown.source = or_zero(member_find(vol, shown.source), machine);
 		if (m->self ? vol->has.catchup : m->has.catchup)
-			printf("  %s [%s\n", m->host, catchup_text(&shown, text) + 1);
+			printf("  %s %s\n", m->host,
+			       catchup_text(&shown, NODE_TEXT(vol, shown.source), text));
 	}
 	status_show_copies(vol);
 }

@@ -132,6 +132,7 @@ void status_show_copies(struct nl_volume *vol)
 
 		shown.source = whole_machine(group, shown.source);
 		if (group->copy.has.catchup)
-			printf("  shard %" PRIu64 " %s\n", group->shard, catchup_text(&shown, text));
+			printf("  shard %" PRIu64 " %s\n", group->shard,
+			       catchup_text(&shown, NODE_TEXT(vol, shown.source), text));
 	}
 }

@@ -29,7 +29,7 @@ static bool shows(const char *want, u64 done, u64 rate, u64 left)
 	};
 	char text[CATCHUP_TEXT];
 
-	catchup_text(&c, text);
+	catchup_text(&c, "node 2", text);
 	if (!strcmp(text, want))
 		return true;
 	printf("# %s\n", text);

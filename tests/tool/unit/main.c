@@ -64,6 +64,8 @@ int main(int argc, char **argv)
 		device_kill_users(0, argv[2], true);
 		return 0;
 	}
+	if (argc > 3 && !strcmp(argv[1], "--learn"))
+		return learn_names(argv[2], argv + 3);
 	if (argc == 3 && !strcmp(argv[1], "--state"))
 		return puts(service_state(argv[2])) < 0;
 	if (argc == 3 && !strcmp(argv[1], "--up")) {

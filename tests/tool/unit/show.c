@@ -12,6 +12,7 @@
 #include "../../../userspace/module/node.h"
 #include "../../../userspace/module/volume.h"
 #include "../../../userspace/module/whole.h"
+#include "../../../userspace/pool/pool.h"
 #include "../../../userspace/service/fstab.h"
 #include "../../../userspace/service/service.h"
 #include "../../../userspace/view/health.h"
@@ -150,6 +151,22 @@ int show(const char *how, const char *path)
 	else
 		status_show(all, true, NULL);
 	return !all;
+}
+
+/* The members of the pool in this file report these @hosts, as many as there are before NULL. */
+int learn_names(const char *path, char **hosts)
+{
+	static struct catalog c;
+	struct pool p = { .name = "tank", .root = volume(json_object_from_file(path)), .catalog = &c };
+
+	for (u32 id = 1; *hosts; id++) {
+		struct pool_machine *m = &catalog_add(&c, RECORD_MACHINE)->machine;
+
+		m->id = id;
+		snprintf(m->profile.host, POOL_HOST, "%s", *hosts++);
+	}
+	pool_learn_names(&p);
+	return 0;
 }
 
 /* Print the id and the name of the node that @text means in the volume in this file. */

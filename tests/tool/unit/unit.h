@@ -82,6 +82,7 @@ int show_mount(const char *path);
 int show_mounts(const char *path);
 int show_boot(const char *path);
 int show_fails(const char *volume, const char *unit);
+int learn_names(const char *path, char **hosts);
 int show_node(const char *path, const char *kinds, const char *text);
 int show(const char *how, const char *path);
 int judge(const char *path, const char *without, bool replaced);
