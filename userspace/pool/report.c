@@ -77,7 +77,7 @@ void report_judge(struct report *r)
 	r->facts.pool = &r->pool;
 	r->nr_notes = r->left_out = 0;
 	verdict = judge_pool(&r->facts, keep_note, r);
-	*line = (struct note){ .cause = verdict.cause, .grade = raftblk_cause_grade(verdict.cause) };
+	*line = (struct note){ verdict.cause, .grade = raftblk_cause_grade(verdict.cause) };
 	if (r->nr_notes) {
 		report_add_why(line->why, r->note);
 		strcpy(line->next, r->note->next);
