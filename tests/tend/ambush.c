@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Faults that chance alone seldom brings.  Most aim at a new member while the catalog lags. */
+#include "../../userspace/pool/admin.h"
 #include "world.h"
 
 #define AT_JOINS	(1U << 20)	/* in @w.faults */
@@ -38,6 +39,37 @@ void ambush_join(struct volume *v)
 		group_depose(v, rnd(300 * SECOND));
 	else if (w.holder != &v->leader->tend)
 		v->leader->tend.at += rnd(90 * SECOND);
+}
+
+/* A tend is slow to upgrade @v, and meanwhile a user wants other copies. */
+void ambush_upgrade(struct volume *v)
+{
+	if (w.calm || !w.moves_copies || !is_tend(current) || chance(300))
+		return;
+	if (chance(300))
+		command_copies(any_machine(), v, 1);
+	else if (chance(500))
+		command_move(any_machine(), v, current->node->id, any_machine()->id);
+	else
+		command_balance(any_machine());
+	process_sleep(rnd(30 * SECOND));
+}
+
+/* 'member remove' is slow.  Meanwhile its machine is undrained, and gets copies. */
+REPLACE(int, pool_ask_removal, const struct target *root, struct raftblk_change *request)
+{
+	struct node *n = node_of(request->to);
+
+	if (!w.calm && n->runs && !is_client(n) && chance(700)) {
+		command_drain(n, n, false);
+		process_sleep(10 * SECOND);
+		if (!w.calm) {
+			command_create(n, rnd(2 * CREATES));
+			command_drain(any_machine(), any_machine(), true);
+		}
+		process_sleep(rnd(90 * SECOND));
+	}
+	return __real_pool_ask_removal(root, request);
 }
 
 /* A member stops while its record says that it has left. */

@@ -28,6 +28,9 @@ static int change(struct volume *v, struct node *asker, struct raftblk_change *c
 		return group_remove(v, asker, c->to, c->copies) ? 0 : -ETIMEDOUT;
 	case RAFTBLK_CHANGE_RESIZE:
 		return group_resize(v, asker, c->size * 512) ? 0 : -ETIMEDOUT;
+	case RAFTBLK_CHANGE_UPGRADE:
+		ambush_upgrade(v);
+		return group_upgrade(v, asker, &c->who);
 	case RAFTBLK_CHANGE_FENCE:
 	case RAFTBLK_CHANGE_UNFENCE:
 		return change_fence(v, asker, c);

@@ -130,8 +130,12 @@ REPLACE(int, format_finish, const struct device *dev, const struct raftblk_super
 		return io_error(dev->path);
 	if (r->member || r->volume != volume_of(s->uuid))
 		wrong("n%u formats %s, which is not its new copy", current->node->id, dev->path);
-	if (config->nr == 1)
+	if (config->nr == 1) {
 		group_found(r->volume, current->node, s->volume_sectors * 512);
+		r->volume->upgraded = s->incompat & RAFTBLK_FEATURE_DEVICES;
+	}
+	if (r->volume->upgraded)
+		oracle_upgrade(r->volume);
 	r->member = s->node_id;
 	r->copies = s->copies;
 	r->state = COPY_DOWN;

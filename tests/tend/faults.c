@@ -307,6 +307,7 @@ static void delete_behind_user(void)
 
 void users_step(void)
 {
+	w.old_release &= w.now < w.upgrade_at;
 	if (w.now > 25 * SECOND && chance(w.nr_volumes < 5 ? 200 : 10))
 		create();
 	if (!w.nr_volumes)

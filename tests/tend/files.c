@@ -162,8 +162,6 @@ REPLACE(int, etc_replace, const char *path, const void *text, size_t bytes)
 	while (!strstr(text, v->uuid_text))
 		v++;
 	oracle_attach(v);
-	if (old == v && strstr(text, "remote") && !strstr(n->device[v->nr].line, "remote"))
-		wrong("v%u: a second attach parts the device of n%u from its copy", v->nr, n->id);
 	if (old && old != v) {
 		oracle_follow(old, v);
 		unlist(old, n);

@@ -75,6 +75,8 @@ static bool group_is_whole(const struct volume *v, const struct pool_volume *rec
 {
 	if (record->state != VOLUME_READY || !v->leader)
 		return complain("v%u is not ready, or has no leader", v->nr);
+	if (!v->upgraded && !w.old_release)
+		return complain("v%u is not upgraded", v->nr);
 	if (v->group.nr != v->copies)
 		return complain("v%u has %u members, not %u", v->nr, v->group.nr, v->copies);
 	for_each_member(m, &v->group)
@@ -154,7 +156,9 @@ void delete_if_hopeless(struct node *admin, struct volume *v)
 	const struct pool_volume *record = catalog_volume(&stored, v->uuid);
 
 	if (record && !v->deleted && !has_hope(v, record) && !tidy_snapshots(admin, v)) {
-		admin->device[v->nr].open = false;
+		/* The device may still be that from before a rollback. */
+		for_each_volume(other)
+			admin->device[other->nr].open &= !same_name(other, v);
 		command_delete(admin, v, true);
 	}
 }
@@ -208,10 +212,10 @@ void final(void)
 	for_each_node(n)
 		memset(n->ails_until, 0, sizeof(n->ails_until));
 	faults_step();
-	/* A copy that is to leave waits for its machine's writer. */
+	/* Before the upgrade, a copy that is to leave waits for its machine's writer. */
 	for_each_node(n)
 		for_each_volume(v)
-			n->device[v->nr].open = false;
+			n->device[v->nr].open &= v->upgraded;
 	settle(false);
 	trace("the administrator tidies up");
 	settle(true);

@@ -145,7 +145,8 @@ static bool is_writing(const struct volume *v, const struct node *n)
 /* A machine whose copy is down writes as a client. */
 static bool member_is_in_use(const struct volume *v, const struct sight_member *m)
 {
-	return or_zero(member_copy(v, m), minor) && is_writing(v, node_of(m->machine));
+	return !v->upgraded && or_zero(member_copy(v, m), minor) &&
+	       is_writing(v, node_of(m->machine));
 }
 
 static bool waits(const struct volume *v, const struct sight_member *m)
@@ -246,6 +247,7 @@ void group_clone(struct volume *v)
 	v->index = v->from->index;
 	v->writes = v->from->writes;
 	v->size = v->from->size;
+	v->upgraded = v->from->upgraded;
 }
 
 bool group_can_ask(struct volume *v, const struct node *asker)
@@ -336,6 +338,26 @@ bool group_resize(struct volume *v, struct node *asker, u64 size)
 	v->index++;
 	replicate(v);
 	return !mishap();
+}
+
+int group_upgrade(struct volume *v, struct node *asker, u32 *who)
+{
+	oracle_upgrade(v);
+	if (!can_change(v, asker))
+		return -ETIMEDOUT;
+	if (v->upgraded)
+		return 0;
+	for_each_member(m, &v->group)
+		if (!answers(v, m, v->leader))
+			*who = m->id;
+	if (*who)
+		return -EHOSTDOWN;
+	trace("v%u is upgraded", v->nr);
+	count.upgraded++;
+	v->upgraded = true;
+	v->index++;
+	replicate(v);
+	return mishap() ? -ETIMEDOUT : 0;
 }
 
 int group_fence(struct volume *v, struct node *asker, struct node *user, bool if_idle)

@@ -324,8 +324,11 @@ static void finish_draft(struct replica *draft, struct node *n)
 	*draft = (struct replica){ 0 };
 }
 
+/* It fails for long, so that tend wants to make a copy before it has succeeded. */
 static int note_repair(struct node *n)
 {
+	if (!w.calm && n->nr % 2 && chance(900))
+		return refuse("the tag is not stored");
 	count.repairs_noted++;
 	n->thin_repaired = false;
 	return end();

@@ -45,6 +45,7 @@ void run_for(u64 ms)
 		}
 		for_each_volume(v)
 			group_step(v);
+		module_step();
 	}
 }
 
@@ -85,7 +86,8 @@ static void run_seed(void)
 	w.now = SECOND;
 	w.takes_snapshots = seed % 2 == 0;
 	w.moves_copies = seed % 3 == 0;
-	w.old_release = seed % 11 == 0;
+	w.old_release = seed % 11 == 0 || seed % 7 == 0;
+	w.upgrade_at = seed % 7 == 0 ? rnd_range(60, 200) * SECOND : FOR_EVER;
 	faults_init();
 	root_init();
 	nodes_init();

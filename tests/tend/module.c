@@ -24,6 +24,11 @@ REPLACE(int, nl_open, struct nl *nl, bool quiet)
 
 /* ---- the state ---- */
 
+static u64 features(bool upgraded)
+{
+	return upgraded ? RAFTBLK_FEATURES : raftblk_features_of(RAFTBLK_RELEASE(0, 3));
+}
+
 static struct nl_member *add_member(struct nl_volume *vol, u32 id, bool votes)
 {
 	struct nl_member *m = field_append(vol, members, &spec_set_member);
@@ -58,7 +63,7 @@ static void add_root(struct nl_volume **list, const struct node *self)
 	if (is_client(self))
 		field_set_text(root, client_name, "client");
 	root->is_pool = true;
-	root->features = RAFTBLK_FEATURES & ~(w.old_release ? RAFTBLK_FEATURE_CATALOG : 0);
+	root->features = features(!w.old_release);
 	root->node_id = self->id;
 	root->quorum = self->has_root;
 	root->owner = w.holder ? w.holder->node->id : 0;
@@ -125,6 +130,7 @@ static void add_volume(struct nl_volume **list, struct volume *v, const struct n
 	field_set_text(vol, uuid, v->uuid_text);
 	field_set_text(vol, pool, POOL);
 	vol->minor = minor;
+	vol->features = features(v->upgraded) & RAFTBLK_POOLED_FEATURES;
 	vol->size = v->size;
 	vol->bare = minor != n->device[v->nr].minor;
 	vol->openers = !vol->bare && n->device[v->nr].open;
@@ -140,6 +146,7 @@ static void add_all(struct nl_volume **list, const struct node *n)
 	for_each_volume(v) {
 		u32 device = n->device[v->nr].minor, copy = n->copy[v->nr].minor;
 
+		current->saw_upgraded |= v->upgraded << v->nr;
 		if (device)
 			add_volume(list, v, n, device);
 		if (copy && copy != device)
@@ -159,14 +166,17 @@ static u32 minor_of(const struct group *group)
 	return NO_MINOR;
 }
 
-static struct volume *volume_at(u32 minor)
+static struct volume *volume_on(const struct node *n, u32 minor)
 {
-	const struct node *n = current->node;
-
 	for_each_volume(v)
 		if (n->copy[v->nr].minor == minor || n->device[v->nr].minor == minor)
 			return v;
 	return NULL;
+}
+
+static struct volume *volume_at(u32 minor)
+{
+	return volume_on(current->node, minor);
 }
 
 REPLACE(int, nl_get_since, struct nl *nl, const struct group *group, bool overview, u64 since,
@@ -202,11 +212,11 @@ REPLACE(int, nl_event, struct nl *nl, int timeout_ms, struct nl_event **event)
 /* ---- up and down ---- */
 
 /* The lowest one, so a number that the tool has noted soon means something else. */
-static u32 free_minor(void)
+static u32 free_minor(const struct node *n)
 {
 	u32 minor = 1;
 
-	while (volume_at(minor))
+	while (volume_on(n, minor))
 		minor++;
 	return minor;
 }
@@ -215,6 +225,30 @@ void module_stop(struct replica *copy)
 {
 	if (copy->state == COPY_UP)
 		copy->state = COPY_STOPPED;
+}
+
+/* One that goes on has taken itself for leaving, by a change that was never committed. */
+static bool hands_over_now(const struct replica *copy)
+{
+	return copy->state == COPY_UP ? !w.calm && chance(5) : chance(300);
+}
+
+/* A device moves from its copy to a client, and keeps the minor number. */
+void module_step(void)
+{
+	for_each_machine(n) {
+		for_each_volume(v) {
+			struct replica *copy = &n->copy[v->nr];
+
+			if (!v->upgraded || !copy->minor || copy->minor != n->device[v->nr].minor ||
+			    !hands_over_now(copy))
+				continue;
+			trace("v%u: the device of n%u moves to a client", v->nr, n->id);
+			count.handed_over++;
+			copy->minor = free_minor(n);
+			copy->handed_over = true;
+		}
+	}
 }
 
 /* The copy goes down, with its device. */
@@ -229,6 +263,7 @@ void module_forget(struct node *n, const struct volume *v)
 	}
 	copy->state = copy->member ? COPY_DOWN : COPY_BLANK;
 	copy->deposed_until = 0;
+	copy->handed_over = false;
 	copy->minor = 0;
 }
 
@@ -246,7 +281,7 @@ static int start(struct replica *copy, struct node *n)
 	oracle_start(copy, n);
 	trace("v%u: n%u starts its copy", copy->volume->nr, n->id);
 	copy->state = COPY_UP;
-	copy->minor = free_minor();
+	copy->minor = free_minor(n);
 	copy->led_at = w.now;
 	snapshot_spoil_founder(copy->volume, n);
 	return 0;
@@ -280,6 +315,9 @@ static int down(u32 minor, bool force)
 		wrong("n%u takes v%u down by force, which is not deleted", n->id, v->nr);
 	d = &n->device[v->nr];
 	if (d->minor == minor) {
+		/* Even a closed one may be about to be opened. */
+		if (is_tend(current) && !v->deleted && current->saw_upgraded >> v->nr & 1)
+			wrong("the tend of n%u ends the device of v%u", n->id, v->nr);
 		if (d->open && !force)
 			return -EBUSY;
 		d->minor = 0;
@@ -305,6 +343,8 @@ REPLACE(int, nl_suspect, struct nl *nl, const struct group *group)
 {
 	const struct volume *v = volume_at(minor_of(group));
 
+	if (v && current->node->copy[v->nr].minor != minor_of(group))
+		return module_answer(nl, -EINVAL);
 	if (v)
 		module_stop(&current->node->copy[v->nr]);
 	return module_answer(nl, v ? 0 : -ENODEV);
@@ -326,13 +366,18 @@ static int attach(const struct volume *v, u32 minor)
 
 REPLACE(int, nl_attach_copy, struct nl *nl, u32 minor, struct nl_volume **reply)
 {
+	const struct volume *v;
+
 	process_step();
-	return module_answer(nl, attach(volume_at(minor), minor));
+	v = volume_at(minor);
+	if (v && current->node->copy[v->nr].handed_over)
+		return module_answer(nl, -ESTALE);
+	return module_answer(nl, attach(v, minor));
 }
 
 REPLACE(int, nl_attach_borrowed, struct nl *nl, const char *pool, const struct nl_borrowed *b,
 	struct nl_volume **reply)
 {
 	process_step();
-	return module_answer(nl, attach(volume_of(b->uuid), free_minor()));
+	return module_answer(nl, attach(volume_of(b->uuid), free_minor(current->node)));
 }

@@ -248,6 +248,12 @@ void oracle_found(const struct volume *v)
 		wrong("v%u is founded again after it could be used", v->nr);
 }
 
+void oracle_upgrade(const struct volume *v)
+{
+	if (w.old_release)
+		wrong("v%u gets a feature that a machine of the pool may lack", v->nr);
+}
+
 /* Is @v being rebuilt on the machine of @p, and can its tend know that? */
 static bool is_rebuilding(const struct process *p, const struct volume *v)
 {

@@ -3,6 +3,7 @@
 #include "snapshots.h"
 
 #define COMMAND_MS	(7200 * SECOND)
+#define STALL_MS	(200 * SECOND)
 
 /* ---- the users ---- */
 
@@ -79,7 +80,7 @@ static void check_snapshots(const struct pool_volume *old, const struct pool_vol
 static bool takes_back(const struct pool_volume *old, const struct pool_volume *new)
 {
 	if (current->intent.kind == SET_COPIES)
-		return new->copies != current->intent.copies && new->copies < old->copies;
+		return new->copies != current->intent.copies && current->orders;
 	volume_for_each_place(p, new)
 		if (p->wanted && !volume_wants(old, p->machine))
 			return seen_votes(p->seen);
@@ -95,11 +96,12 @@ static void check_order(struct volume *v, const struct pool_volume *old,
 	if (meant->kind < SET_COPIES || (meant->kind != BALANCE && strcmp(meant->name, v->name)) ||
 	    (!back && new->copies != (meant->copies ?: old->copies)))
 		wrong("nobody has asked for other copies of v%u", v->nr);
-	if (w.old_release)
-		wrong("the copies of v%u change beside a machine of release 0.3", v->nr);
+	if (!v->upgraded)
+		wrong("the copies of v%u change, although a device would end with its copy", v->nr);
 	v->copies = new->copies;
 	current->orders++;
 	count.taken_back += back;
+	count.fewer_undone += back && new->copies > old->copies;
 	if (back)
 		return;
 	if (meant->kind == MOVE &&
@@ -125,10 +127,8 @@ void placement_stored(struct volume *v, const struct pool_volume *old,
 
 		if (has && !sectors_fit(n, v))
 			wrong("n%u is chosen for v%u, but its sectors are too large", n->id, v->nr);
-		/* To heal or to drain may still end a device. */
 		if (had && !has)
-			n->copy[v->nr].released = !is_tend(current) && n->copy[v->nr].lv &&
-						  !is_drained(&stored, n->id);
+			n->copy[v->nr].released = !is_tend(current) && n->copy[v->nr].lv;
 		moves |= had != has;
 	}
 	if (!old)
@@ -142,12 +142,7 @@ void placement_member_leaves(const struct volume *v, const struct sight_member *
 	const struct attachment *d = &node_of(m->machine)->device[v->nr];
 	const struct replica *copy = member_copy(v, m);
 
-	if (!copy || !copy->released || !d->minor || v->deleted)
-		return;
-	if (d->minor == copy->minor)
-		wrong("v%u: the device of n%u ends, because a command has moved its copy", v->nr,
-		      m->machine);
-	count.attached_while_leaving++;
+	count.attached_while_leaving += copy && copy->released && d->open;
 }
 
 /* ---- in a pool that is well ---- */
@@ -187,6 +182,22 @@ static bool is_misled(void)
 	return false;
 }
 
+/* No tend works, so a lower number stalls.  The volume has to keep its copies. */
+static void check_stalled(struct node *admin, struct volume *v)
+{
+	u32 copies = v->copies;
+
+	for_each_machine(n)
+		if (n->runs) {
+			process_end(&n->tend);
+			process_start(&n->tend, "tend " POOL, STALL_MS);
+		}
+	command_copies(admin, v, 1);
+	if (!await_command(admin) || v->copies != copies)
+		wrong("'%s' stalls, and does not leave the volume as it was", admin->command.line);
+	run_for(STALL_MS);
+}
+
 void placement_final(struct node *admin)
 {
 	struct volume *v = &w.volume[rnd(w.nr_volumes ?: 1)];
@@ -197,6 +208,8 @@ void placement_final(struct node *admin)
 	for_each_machine(n)
 		await_command(n);
 	if (v->was_ready && !v->deleted && !v->orphan) {
+		if (v->copies > 1 && chance(300))
+			check_stalled(admin, v);
 		command_copies(admin, v, rnd_range(1, 5));
 		check_done(admin, v);
 		command_move(admin, v, v->group.member[0].machine, to->id);

@@ -15,6 +15,7 @@ void oracle_paused(struct snapshot *s)
 	s->index = v->index;
 	s->writes = v->writes;
 	s->size = v->size;
+	s->upgraded = v->upgraded;
 	s->group = v->group;
 	s->next_id = v->next_id;
 }

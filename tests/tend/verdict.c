@@ -126,7 +126,7 @@ static void start(struct node *n)
 static void close_stopped(struct node *n)
 {
 	for_each_volume(v)
-		n->device[v->nr].open &= n->copy[v->nr].state != COPY_STOPPED;
+		n->device[v->nr].open &= v->upgraded || n->copy[v->nr].state != COPY_STOPPED;
 }
 
 /* 'member remove' names the snapshots that have to go first. */
@@ -157,7 +157,7 @@ static void follow_on(struct node *n, enum pool_advice advice, const struct volu
 	else if (advice == ADVICE_CHECK_DISK || advice == ADVICE_ASK_MACHINE)
 		n->copy[v->nr].unusable = n->copy[v->nr].spoilt;
 	else if (advice == ADVICE_CLOSE || advice == ADVICE_CLOSE_OTHERS)
-		n->device[v->nr].open = false;
+		n->device[v->nr].open &= v->upgraded;
 	else if (advice == ADVICE_READ_JOURNAL)
 		close_stopped(n);
 }
@@ -217,13 +217,8 @@ static void log_in(void)
 	}
 }
 
-void verdict_check(void)
+static void follow_until_well(void)
 {
-	trace("the administrator reads the status");
-	w.calm = true;
-	for_each_machine(n)
-		for (enum ailment a = 0; a < AILMENTS; a++)
-			n->ails_until[a] = ails(n, a) && LASTING >> a & 1 ? FOR_EVER : 0;
 	for (u32 round = 0; round < ROUNDS; round++) {
 		u64 deadline = w.now + LAG_MS;
 
@@ -238,4 +233,19 @@ void verdict_check(void)
 		count.advised++;
 	}
 	wrong("the advice does not make the pool well");
+}
+
+void verdict_check(void)
+{
+	trace("the administrator reads the status");
+	w.calm = true;
+	for_each_machine(n)
+		for (enum ailment a = 0; a < AILMENTS; a++)
+			n->ails_until[a] = ails(n, a) && LASTING >> a & 1 ? FOR_EVER : 0;
+	follow_until_well();
+	/* By chance, a full thin pool is seldom the only fault. */
+	if (chance(300)) {
+		any_machine()->ails_until[chance(500) ? AIL_FULL : AIL_NEARLY_FULL] = FOR_EVER;
+		follow_until_well();
+	}
 }

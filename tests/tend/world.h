@@ -51,7 +51,8 @@
  * @minor: 0 unless the module has it
  * @member: the id in its superblock, or 0
  * @copies: the number in its superblock
- * @released: a command has let it go, so no device may end with it
+ * @released: a command has let it go
+ * @handed_over: its device has moved to a client since its start
  * @spoilt: it will never work again
  * @unusable: but a new copy on its machine would, and a start says so
  * @outlived: while it was down, its group has committed a join that replaces it
@@ -79,6 +80,7 @@ struct replica {
 	u32 member;
 	u32 copies;
 	bool released;
+	bool handed_over;
 	u64 index;
 	u64 writes;
 	u64 ready_at;
@@ -137,6 +139,7 @@ struct snapshot {
 	int maker;
 
 	bool paused;
+	bool upgraded;
 	u64 index;
 	u64 writes;
 	u64 next_write;
@@ -152,6 +155,7 @@ struct snapshot {
  * @orphan: its record was destroyed
  * @first_copies: how many it was made with
  * @most_voters: that its group has ever had
+ * @upgraded: it has RAFTBLK_FEATURE_DEVICES
  * @shared: another machine has asked to join
  * @writes: its last write.  Writes are numbered through all volumes, so this names its content
  * @fenced_at: for each node, the entry that has fenced it, or 0
@@ -171,6 +175,7 @@ struct volume {
 	bool deleted;
 	bool orphan;
 	bool shared;
+	bool upgraded;
 	u32 first_copies;
 	u32 block_size;
 	u32 most_voters;
@@ -230,6 +235,7 @@ struct intent {
  * @code: its exit code, once it has ended
  * @orders: how often it has changed where copies should be
  * @ended: a bit for each minor number that it has taken down since it listed them
+ * @saw_upgraded: a bit for each volume that it has listed as upgraded
  * @taken, @gave_up: the last snapshot that it has asked for; it has deleted that again
  * @drained, @named_undrain: the machine that it has left drained; it has printed how to undo that
  * @sight, @catalog: those of a tend, for the oracle
@@ -249,6 +255,7 @@ struct process {
 	int code;
 	u32 orders;
 	u64 ended;
+	u32 saw_upgraded;
 	struct snapshot *taken;
 	bool gave_up;
 	struct node *drained;
@@ -318,7 +325,8 @@ struct node {
  * @calm: the faults have ended
  * @takes_snapshots: its users do, and make clones and rollbacks
  * @moves_copies: its users do, change their number, and say where they should be
- * @old_release: the root lacks the feature catalog, as with a machine of 0.3
+ * @old_release: the root has only the features of release 0.3
+ * @upgrade_at: when that ends
  * @faults: a bit for each kind that this seed has
  * @stalls, @kills, @errors: how often a step is late, is the last one, or fails; in permille
  * @heal_at: when the network is whole again
@@ -330,6 +338,7 @@ struct world {
 	bool takes_snapshots;
 	bool moves_copies;
 	bool old_release;
+	u64 upgrade_at;
 	u32 faults;
 	u32 stalls;
 	u32 kills;
@@ -417,7 +426,7 @@ static inline bool mishap(void)
 	X(storms) X(writes) X(deleted) X(fenced) X(name_taken) X(removed) X(damaged) \
 	X(deposed_answers) X(whole_at_end) X(interrupted) X(advised) \
 	X(made_while_away) X(made_again) X(more_copies) X(fewer_copies) X(moved) X(taken_back) \
-	X(balanced) X(attached_while_leaving) \
+	X(balanced) X(attached_while_leaving) X(upgraded) X(handed_over) X(fewer_undone) \
 	X(lvm_killed) X(lvm_hung) X(resumed) X(repairs_noted) \
 	X(snapshots) X(taken_together) X(waited_for_turn) X(attempts_again) X(pauses_run_out) \
 	X(images_rejected) X(abandoned) X(pruned) X(images_freed) X(drafts_freed) X(drafts_kept) \
@@ -456,6 +465,7 @@ void process_die(void) __attribute__((noreturn));
 int module_answer(struct nl *nl, int err);
 void module_stop(struct replica *copy);
 void module_forget(struct node *n, const struct volume *v);
+void module_step(void);
 void module_send_event(void);
 
 /* lvm.c */
@@ -499,6 +509,8 @@ u32 group_list(struct volume *v, struct node *asker, struct sight_group *g);
 u32 group_join(struct volume *v, struct node *n, u32 replaces);
 bool group_remove(struct volume *v, struct node *asker, u32 id, u32 copies);
 bool group_resize(struct volume *v, struct node *asker, u64 size);
+/* Return 0 or -errno.  @who gets a member that does not answer. */
+int group_upgrade(struct volume *v, struct node *asker, u32 *who);
 /* These two return 0 or -errno.  @at: the fence to lift; gets that which is there instead */
 int group_fence(struct volume *v, struct node *asker, struct node *user, bool if_idle);
 int group_unfence(struct volume *v, struct node *asker, struct node *user, u64 *at);
@@ -530,6 +542,7 @@ void spoil_copy(struct node *n, const struct volume *v);
 /* ambush.c */
 
 void ambush_join(struct volume *v);
+void ambush_upgrade(struct volume *v);
 void ambush_step(void);
 
 /* oracle.c */
@@ -538,6 +551,7 @@ bool is_storm(const struct sight_machine *machine, u32 nr, const struct catalog 
 void oracle_stored(const struct process *p, const struct record *old, const struct record *new);
 void oracle_deleted(struct volume *v);
 void oracle_found(const struct volume *v);
+void oracle_upgrade(const struct volume *v);
 void oracle_start(struct replica *copy, struct node *n);
 void oracle_exit(const struct process *p, int code);
 void oracle_free(const struct volume *v, const struct node *n);

@@ -136,7 +136,7 @@ for fault in -5 -28 -117; do
 		"^vol0 FAULT: this member has stopped" "Next: .*'raftblk status tank'" "$plain"
 done
 shows "a copy has left" "$pooled; v['removed'] = True" 'the pool frees it by itself' "$plain"
-user='v.update(pool="tank", client_name="10.0.0.9", node_id=2000009, electing=0, owner=0)'
+user='v.update(pool="tank", path="", client_name="10.0.0.9", node_id=2000009, electing=0, owner=0)'
 shows "no copy has answered" "$user; v.update(members=[], quorum=False, leader=0)" \
 	'^vol0 ELECTING: no member has answered yet' 'in the pool tank, not from a copy here' '!NODE'
 shows "none has answered for long" "$user; v.update(members=[], quorum=False, leader=0, electing=60000)" \

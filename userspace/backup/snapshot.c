@@ -2,6 +2,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "../disk/scan.h"
@@ -127,9 +128,12 @@ int snapshot_remove(const struct backup_snapshot *s)
 		    "'lvremove %s'", s->lv.path);
 }
 
+/* A pool may free the origin while its snapshot is being read. */
 unsigned int snapshot_pool_too_full(const struct backup_snapshot *s)
 {
-	unsigned int percent = device_thin_pool_percent(s->source->rdev);
+	struct stat st;
+	dev_t thin = stat(s->lv.path, &st) ? s->source->rdev : st.st_rdev;
+	unsigned int percent = device_thin_pool_percent(thin);
 
 	return percent < SNAPSHOT_THIN_PERCENT ? 0 : percent;
 }

@@ -6,6 +6,7 @@
 #include "../../kernel/core/base/port_crypto.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/random.h"
 #include "../module/features.h"
 #include "../module/volume.h"
 #include "lock.h"
@@ -36,13 +37,29 @@ static const struct reason refused_here[] = {
 	{ 0, NULL }
 };
 
-static int know_member(struct holder *h, const char *volume, struct nl_volume *vol)
+/* In an upgraded pool, the machine holds the lock, because its copy may move. */
+static bool know_machine(struct holder *h, struct nl *nl, struct nl_volume *vol)
+{
+	struct nl_volume *root __put = volume_or_empty(nl, VOLUME_GROUP(vol->pool));
+
+	if (member_is_client(root) || root->removed || !(root->features & RAFTBLK_FEATURE_DEVICES))
+		return false;
+	snprintf(h->pool, sizeof(h->pool), "%s", vol->pool);
+	member_parse_hex(vol->uuid, h->uuid, sizeof(h->uuid));
+	h->lock.node = RAFTBLK_MACHINE_IDS + root->node_id;
+	h->no_member = true;
+	return true;
+}
+
+static int know_member(struct holder *h, struct nl *nl, const char *volume, struct nl_volume *vol)
 {
 	if (!features_may_ask(vol, RAFTBLK_FEATURE_LOCKS))
 		return fail(REFUSED(NOT_UPGRADED), "%s: %s", volume, NOT_UPGRADED);
 	if (h->lock.extra_ms && !features_may_ask(vol, RAFTBLK_FEATURE_GRACE))
 		return fail(REFUSED(NOT_UPGRADED), "%s: %s", volume, NO_GRACE);
 	snprintf(h->volume, sizeof(h->volume), "%s", vol->name);
+	if (vol->has.pool && know_machine(h, nl, vol))
+		return EXIT_OK;
 	h->lock.node = vol->node_id;
 	ask_describe(&h->ask, vol, &h->group);
 	h->no_member = member_is_client(vol);
@@ -78,8 +95,17 @@ int holder_init(struct holder *h, struct nl *nl, const struct group *group, cons
 	fold_name(&h->lock, name);
 	h->lock.extra_ms = extra_ms;
 	get_random_bytes(&h->lock.nonce, sizeof(h->lock.nonce));
-	return nl_show_group(nl, group, &vol) ?: know_member(h, group->root, vol) ?:
+	return nl_show_group(nl, group, &vol) ?: know_member(h, nl, group->root, vol) ?:
 	       nl_fail(nl, group->root, ask_as_member(&h->ask, nl, group));
+}
+
+static bool is_up_here(const u8 *uuid)
+{
+	struct nl_volume *all __put = NULL;
+	struct nl nl __nl_close = { };
+	const char *text = UUID_TEXT(uuid);
+
+	return !nl_open(&nl, true) && !nl_get_all(&nl, &all) && list_find_text(all, uuid, text);
 }
 
 /* Say why in @h.  Return @err if it is final, else -EAGAIN. */
@@ -87,12 +113,16 @@ static int explain(struct holder *h, int err)
 {
 	const struct ask *q = &h->ask;
 	const char *why = q->search.answered ? reason(refused, err) : NULL;
-	bool here = !q->by_client && !q->search.redirected &&
+	bool here = !h->pool[0] && !q->by_client && !q->search.redirected &&
 		    raftblk_addr_same(&q->search.remote, &q->search.local);
 
 	if (!why && q->search.answered && here)
 		why = reason(refused_here, err);
 	if (!q->search.asked && here && (err == -ECONNREFUSED || err == -ENOENT))
+		why = NOT_UP;
+	/* No machine has a copy that answers.  The volume may be deleted, or rolled back. */
+	if (h->pool[0] && !q->search.asked && !q->search.redirected && err == -ENOENT &&
+	    !is_up_here(h->uuid))
 		why = NOT_UP;
 	if (q->by_client && err == -ENOKEY)
 		why = common_reason(q, err);
@@ -119,7 +149,7 @@ static void renew_keys(struct holder *h)
 {
 	struct nl nl __nl_close = { };
 
-	if (!nl_open(&nl, true))
+	if (!h->no_member && !nl_open(&nl, true))
 		ask_as_member(&h->ask, &nl, &h->group);
 }
 
@@ -128,7 +158,31 @@ static bool follow_members(struct holder *h)
 {
 	struct nl nl __nl_close = { };
 
-	return !nl_open(&nl, true) && !ask_find_route(&h->ask, &nl, &h->group);
+	return !nl_open(&nl, true) &&
+	       !ask_find_route(&h->ask, &nl,
+			       h->pool[0] ? POOLED_GROUP(h->pool, h->uuid) : &h->group);
+}
+
+/*
+ * A copy on this machine is the first to know of a new leader.  If it is missing or does not know,
+ * the other machines take turns.  One that is silent would use up the lock's time.
+ */
+static int ask_pool(struct holder *h)
+{
+	struct raftblk_search *s = &h->ask.search;
+	struct raftblk_ask_route others = { 0 };
+	int err;
+
+	for (u32 i = 0; i < s->route.nr; i++)
+		if (s->route.rank[i] != RAFTBLK_RANK_SELF &&
+		    (!others.nr || s->route.rank[i] == others.rank[0]))
+			raftblk_route_add(&others, &s->route.addr[i], s->route.rank[i]);
+	err = ask(&h->ask, &s->local);
+	if (!err || !others.nr || s->redirected || (s->answered && reason(refused, err)))
+		return err;
+	s->route = others;
+	s->round = h->turn;
+	return ask_round(&h->ask);
 }
 
 /*
@@ -163,8 +217,8 @@ int holder_ask(struct holder *h, enum raftblk_lock_op op)
 		return -ENODEV;
 	}
 	ask_set_change(q, &c, QUESTION_MS);
-	err = ask_members(h);
-	h->turn = q->search.answered && err != -EAGAIN ? 0 : h->turn + 1;
+	err = h->pool[0] ? ask_pool(h) : ask_members(h);
+	h->turn = q->search.answered && (!err || reason(refused, err)) ? 0 : h->turn + 1;
 	if (!q->by_client && (!q->search.answered ? err == -EKEYREJECTED :
 			      q->answer.ctx > raftblk_keys_version(&q->secrets.keys)))
 		renew_keys(h);

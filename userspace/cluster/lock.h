@@ -14,6 +14,7 @@
  * @other: after -EBUSY: node id of the holder
  * @why: after an error: the reason
  * @volume: the name of @group
+ * @pool, @uuid: those of @volume, if a pool's machine holds the lock under its own id; else empty
  * @no_member: this machine has no member of it
  * @turn: how many questions in a row have found no leader
  */
@@ -23,6 +24,8 @@ struct holder {
 	u32 other;
 	char why[NL_ERROR_MAX];
 	char volume[RAFTBLK_NAME_LEN + 1];
+	char pool[RAFTBLK_NAME_LEN];
+	u8 uuid[16];
 	struct group group;
 	bool no_member;
 	u32 turn;

@@ -263,6 +263,7 @@ static int run_lock(struct target *t, const struct args *a)
 	if (!err) {
 		u64 end = boot_ms() + w.least_ms;
 		int joined = holders_join(h.volume);
+		int joined_pool = h.pool[0] ? holders_join(h.pool) : -1;
 
 		/* It may have waited, but that is not why the command fails. */
 		fail_last[0] = 0;
@@ -270,6 +271,8 @@ static int run_lock(struct target *t, const struct args *a)
 		ret = run_command(&h, &w);
 		if (joined >= 0)
 			close(joined);
+		if (joined_pool >= 0)
+			close(joined_pool);
 		if (boot_ms() < h.until)
 			linger(&h, end);
 		release(&h);

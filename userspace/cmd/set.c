@@ -133,6 +133,21 @@ static int set_copies(struct target *t, const struct args *a)
 	       pooled_set_copies(t->pool, &v, copies, confirm);
 }
 
+/* Only a copy can store settings, so that becomes the target.  The device must not wait for it. */
+static int tune_client(struct target *t, const struct nl_settings *s)
+{
+	struct group device = t->group;
+
+	target_prefer_copy(t);
+	if (member_is_client(t->vol))
+		return fail(REFUSED(UNSUPPORTED), "%s: set that on a machine with a copy; 'raftblk status %s' lists them",
+			    t->vol->name, t->vol->name);
+	if (!s->has_io_timeout)
+		return EXIT_OK;
+	return nl_fail(t->nl, t->name, nl_set(t->nl, &device, &(struct nl_settings){
+		.has_io_timeout = true, .io_timeout_ms = s->io_timeout_ms }));
+}
+
 static int run_set(struct target *t, const struct args *a)
 {
 	struct nl_settings s = { 0 };
@@ -175,8 +190,7 @@ static int run_set(struct target *t, const struct args *a)
 	if (!ret && t->kind == TARGET_POOLED && (ciphers || replace_after))
 		ret = fail(EXIT_USAGE, "that is a setting of the whole pool; name it as '%s'", t->vol->pool);
 	if (!ret && tunes && member_is_client(t->vol))
-		ret = fail(REFUSED(UNSUPPORTED), "%s: set that on a machine with a copy; 'raftblk status %s' lists them",
-			   t->vol->name, t->vol->name);
+		ret = tune_client(t, &s);
 	if (replace_after && !ret)
 		ret = target_open_pool(t) ?: pool_set_replace_after(t->pool, replace_after);
 	/* These come first, because they have an effect even without a majority. */
@@ -212,7 +226,7 @@ const struct verb set_verb = {
 	"\n"
 	"For a volume in a pool:\n"
 	"copies=N               1 to 15. The volume stays in use, and the command waits until\n"
-	"                       it has so many. A machine that has attached it keeps its copy\n"
+	"                       it has so many\n"
 	"\n"
 	"For all members:\n"
 	"io-timeout=TIME        requests that wait this long for a majority fail with an\n"

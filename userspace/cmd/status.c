@@ -96,8 +96,11 @@ static int observe(struct target *t, struct nl_volume **volumes)
 static int run_status(struct target *t, const struct args *a)
 {
 	struct nl_volume *volumes __put = NULL;
-	int ret = observe(t, &volumes);
+	int ret;
 
+	if (a->opt[OPT_SETTINGS] && !a->opt[OPT_JSON])
+		target_prefer_copy(t);
+	ret = observe(t, &volumes);
 	if (ret) {
 		first_tell(t->name);
 	} else if (a->opt[OPT_JSON]) {

@@ -60,6 +60,11 @@ static int upgrade_volume(struct target *t, const struct args *a)
 		printf("%s has all features of this machine's kernel module; nothing was done\n", name);
 		return EXIT_OK;
 	}
+	if (vol->has.pool) {
+		printf("%s gets new features with its pool, by 'raftblk upgrade %s'; nothing was done\n",
+		       name, vol->pool);
+		return EXIT_OK;
+	}
 	/*
 	 * Say this before asking the user.  Besides, an old leader would not understand the
 	 * request.
@@ -73,6 +78,8 @@ static int upgrade_volume(struct target *t, const struct args *a)
 		return c.who ? explain_refusal(name, &c, err) : nl_fail(t->nl, name, err);
 	printf("%s is upgraded, with no way back: it has the feature %s\n", name,
 	       features_describe(c.features, what));
+	if (vol->is_pool)
+		puts("Its volumes follow by themselves, each as soon as all its copies work.");
 	if (!(c.features & RAFTBLK_FEATURE_KEYS))
 		return EXIT_OK;
 	fflush(stdout);

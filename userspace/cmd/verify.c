@@ -4,7 +4,6 @@
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "../module/node.h"
-#include "../module/pooled.h"
 #include "../module/volume.h"
 #include "../pool/admin.h"
 #include "../shard/admin.h"
@@ -51,17 +50,10 @@ static int run_verify(struct target *t, const struct args *a)
 		.stop = a->opt[OPT_STOP], .if_leader = a->opt[OPT_IF_LEADER],
 		.json = a->opt[OPT_JSON],
 	};
-	struct nl_volume *copy __put = NULL;
 	const char *node = a->opt[OPT_REWRITE];
 	int ret = node ? node_find(t->vol, NODE_MEMBER, node, &q.rewrite) : EXIT_OK;
 
-	/* A machine may have the device, and apart from it a copy that came later. */
-	if (t->kind == TARGET_POOLED)
-		copy = pooled_find(t->nl, t->pool_name, t->vol->name, true);
-	if (copy) {
-		t->group = *GROUP_OF(copy);
-		target_set_state(t, spec_get(copy));
-	}
+	target_prefer_copy(t);
 	ret = ret ?: target_check_member(t);
 	if (!ret && q.rewrite && !a->opt[OPT_YES])
 		ret = confirm_rewrite(t->vol, q.rewrite);

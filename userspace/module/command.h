@@ -35,14 +35,12 @@ int nl_attach(struct nl *nl, const struct raftblk_disk_ticket *ticket, struct nl
 /**
  * struct nl_borrowed - a volume of a pool that this machine uses without a copy
  * @size: in bytes; it may have grown since
- * @remote: this machine's copy was about to leave at the attach, so the device must not use it
  */
 struct nl_borrowed {
 	char name[RAFTBLK_NAME_LEN];
 	u8 uuid[16];
 	u64 size;
 	u32 block_size;
-	bool remote;
 };
 
 /* Give a volume of a pool its device: that of the bare copy @minor, or that of a client. */

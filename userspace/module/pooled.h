@@ -15,8 +15,8 @@ const char *pooled_split(const char *text, char pool[RAFTBLK_NAME_LEN]);
 int pooled_check_name(const char *text, int code);
 
 /*
- * What is up of the volume @name, or NULL.  A machine may have a device, and apart from it a copy
- * that came later.  @copy says which of them is wanted then.
+ * What is up of the volume @name, or NULL.  A machine may have a device, and apart from it a bare
+ * copy.  @copy says which of them is wanted then.
  */
 struct nl_volume *pooled_find(struct nl *nl, const char *pool, const char *name, bool copy);
 

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+
 #include "../lib/error.h"
+#include "pooled.h"
 #include "target.h"
 #include "volume.h"
 
@@ -32,6 +35,20 @@ int target_refresh(struct target *t)
 int target_require(struct target *t)
 {
 	return t->vol ? EXIT_OK : target_refresh(t);
+}
+
+void target_prefer_copy(struct target *t)
+{
+	struct nl_volume *copy;
+
+	if (t->kind != TARGET_POOLED || !t->vol)
+		return;
+	copy = pooled_find(t->nl, t->pool_name, t->vol->name, true);
+	if (!copy)
+		return;
+	snprintf(t->copy_name, sizeof(t->copy_name), "%s", copy->name);
+	t->group = (struct group){ t->copy_name, .pool = t->pool_name, .minor = copy->minor };
+	target_set_state(t, copy);
 }
 
 int target_check_member(const struct target *t)

@@ -23,6 +23,7 @@ enum target_kind {
  * @name: the same without "POOL/", for messages
  * @pool_name: that POOL, or ""
  * @group: for requests to the module
+ * @copy_name: its name, after target_prefer_copy()
  * @vol: its state, or NULL if that is not known
  * @pool: after target_open_pool()
  */
@@ -35,6 +36,7 @@ struct target {
 	const char *name;
 	char pool_name[RAFTBLK_NAME_LEN];
 	struct group group;
+	char copy_name[RAFTBLK_NAME_LEN];
 	struct nl_volume *vol;
 	struct pool *pool;
 };
@@ -50,6 +52,9 @@ int target_refresh(struct target *t);
 
 /* Call target_refresh(), unless @t->vol is set already. */
 int target_require(struct target *t);
+
+/* In a pool, a machine may have a copy beside its device.  Make that copy the target. */
+void target_prefer_copy(struct target *t);
 
 /* Refuse on a client that has no key of a member. */
 int target_check_member(const struct target *t);

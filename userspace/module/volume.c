@@ -85,6 +85,13 @@ u64 member_holder(struct nl_volume *vol, u64 but)
 	return 0;
 }
 
+u64 member_beside(struct nl_volume *vol, u64 id)
+{
+	if (!vol->has.pool || id <= RAFTBLK_MACHINE_IDS)
+		return id;
+	return or_zero(list_find(vol->members, machine, id - RAFTBLK_MACHINE_IDS), id) ?: id;
+}
+
 int address_from_module(const struct nl_address *from, struct raftblk_addr *addr)
 {
 	memset(addr, 0, sizeof(*addr));

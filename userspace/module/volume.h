@@ -44,6 +44,9 @@ u64 member_writer(struct nl_volume *vol, u64 but);
 /* The same for one that holds a lock. */
 u64 member_holder(struct nl_volume *vol, u64 but);
 
+/* If @id is a pool's machine that has a copy of @vol, return the id of that copy; else @id. */
+u64 member_beside(struct nl_volume *vol, u64 id);
+
 /*
  * What to call the machine of a member, or of nobody, in a message.  This machine knows its own
  * name even if /etc/hosts does not.  @buf: ADDRESS_HOST bytes; returns it

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <string.h>
+
 #include "../../kernel/core/replica/admin/verify.h"
 #include "command.h"
 #include "message.h"
+#include "volume.h"
 #include "whole.h"
 
 #define STRIPE_BYTES	(RAFTBLK_STRIPE_SECTORS * 512ULL)
@@ -188,11 +191,31 @@ void whole_gather(struct nl *nl, struct nl_volume *vol)
 	}
 }
 
+/* In a pool, a device may be a client beside its machine's copy.  Add what only the copy knows. */
+static void add_bare_copies(struct nl *nl, struct nl_volume *volumes)
+{
+	struct nl_volume *all __put = NULL;
+
+	list_for_each(vol, volumes) {
+		if (!vol->has.pool || !member_is_client(vol) || (!all && nl_get_all(nl, &all)))
+			continue;
+		list_for_each(copy, all) {
+			if (!copy->bare || copy->removed || strcmp(copy->uuid, vol->uuid))
+				continue;
+			take(vol, copy, path);
+			take(vol, copy, catchup);
+			take(vol, copy, verify);
+			take(vol, copy, locks);
+		}
+	}
+}
+
 int whole_show(struct nl *nl, const struct group *group, struct nl_volume **volumes)
 {
 	int ret = nl_show_group(nl, group, volumes);
 
 	list_for_each(vol, *volumes)
 		whole_gather(nl, vol);
+	add_bare_copies(nl, *volumes);
 	return ret;
 }

@@ -85,7 +85,7 @@ struct pool_machine {
 enum seen {
 	SEEN_ABSENT,		/* it is no member */
 	SEEN_ARRIVING,		/* a learner that catches up */
-	SEEN_WAITING,		/* a learner that has caught up, but the old copy is in use */
+	SEEN_WAITING,		/* before the upgrade: caught up, but the old copy is in use */
 	SEEN_SILENT,		/* a learner that does not work */
 	SEEN_GOOD,		/* this and the rest are voters */
 	SEEN_BEHIND,

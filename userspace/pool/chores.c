@@ -71,11 +71,21 @@ static bool all_have_room(const struct pool_volume *v, const struct sight_group 
 	return true;
 }
 
+static bool all_answer(const struct sight_group *g)
+{
+	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++)
+		if (m->seen == SEEN_BAD || m->seen == SEEN_SILENT)
+			return false;
+	return true;
+}
+
 static void add_for_group(struct list *l, const struct pool_volume *v,
 			  const struct sight_copy *copy)
 {
 	u32 spare = member_to_drop(v, &copy->group);
 
+	if (copy->lacks_features && all_answer(&copy->group))
+		add(l, CHORE_UPGRADE, v->uuid, 0);
 	if (spare)
 		add(l, CHORE_DROP, v->uuid, spare);
 	else if (copy->size < v->wanted_size && all_have_room(v, &copy->group))
@@ -133,6 +143,9 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 {
 	const struct place *p = v ? volume_place(v, l->s->self) : NULL;
 
+	/* At any moment, the copy's minor number may become that of the device alone. */
+	if (copy->hands_over)
+		return;
 	if (was_never_used(v, p, copy) || copy->state == COPY_LEFT ||
 	    (v && v->state == VOLUME_DELETED))
 		add(l, CHORE_FREE, copy->uuid, 0);

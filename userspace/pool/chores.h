@@ -25,6 +25,7 @@ enum chore_kind {
 	CHORE_RENEW,		/* the same, in place of an unusable one */
 	CHORE_EXTEND,		/* enlarge the logical volume for wanted_size */
 	CHORE_RESIZE,		/* ask the group that this machine leads for wanted_size */
+	CHORE_UPGRADE,		/* ask it for the features that the pool has */
 	CHORE_KINDS
 };
 

@@ -24,6 +24,7 @@
 #include "orders.h"
 #include "store.h"
 #include "suspect.h"
+#include "upgrade.h"
 
 #define GROW_FACTOR	16
 
@@ -207,7 +208,7 @@ int copy_found(struct pool *p, const struct pool_volume *v, bool *refused)
 
 	newcomer_init(&n, p, v);
 	n.s.node_id = 1;
-	n.s.incompat |= n.join.offers & RAFTBLK_POOLED_FEATURES;
+	n.s.incompat |= n.join.offers & pooled_features(p);
 	ret = make_lv(&n, &lv) ?: format_lv(&n, &lv, true) ?: member_up_copy(p->nl, lv.path, 0);
 	*refused = ret;
 	return ret;

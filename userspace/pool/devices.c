@@ -15,11 +15,9 @@
 #include "../service/fstab.h"
 #include "../service/service.h"
 #include "devices.h"
-#include "move.h"
 
 #define SUFFIX		".attached"
 #define PATH_TEXT	(sizeof(ETC "/" SUFFIX) + RAFTBLK_NAME_LEN)
-#define REMOTE		" remote"
 #define LINE_TEXT	160
 
 /* ---- the files ---- */
@@ -37,7 +35,6 @@ bool devices_find(const char *name, struct nl_borrowed *attached, u8 *pool)
 	if (name_problem(name) || !read_first_line(path_of(name, path), line, sizeof(line)))
 		return false;
 	snprintf(attached->name, sizeof(attached->name), "%s", name);
-	attached->remote = strstr(line, REMOTE);
 	return sscanf(line, "pool=%36s uuid=%36s size=%" SCNu64 " block-size=%" SCNu32, pool_text,
 		      uuid_text, &attached->size, &attached->block_size) == 4 &&
 	       !member_parse_hex(pool_text, pool, 16) &&
@@ -66,9 +63,9 @@ int devices_add(const struct pool *p, const struct nl_borrowed *attached)
 	char path[PATH_TEXT], line[LINE_TEXT];
 	int folder = etc_lock();
 
-	snprintf(line, sizeof(line), "pool=%s uuid=%s size=%" PRIu64 " block-size=%" PRIu32 "%s\n",
+	snprintf(line, sizeof(line), "pool=%s uuid=%s size=%" PRIu64 " block-size=%" PRIu32 "\n",
 		 UUID_TEXT(p->uuid), UUID_TEXT(attached->uuid), attached->size,
-		 attached->block_size, attached->remote ? REMOTE : "");
+		 attached->block_size);
 	path_of(attached->name, path);
 	return etc_unlock(folder, path, min(folder, 0) ?: etc_replace(path, line, strlen(line)));
 }
@@ -96,7 +93,7 @@ static bool find_by_uuid(const struct pool *p, const u8 *uuid, struct nl_borrowe
 	return false;
 }
 
-/* A learner may be dropped again, and the device would end with it. */
+/* A learner may be dropped again.  Before the upgrade, the device would end with it. */
 static bool serves(struct nl_volume *copy)
 {
 	return copy && !copy->fault && !copy->removed && !copy->has.elsewhere &&
@@ -107,13 +104,12 @@ int devices_up(struct pool *p, const u8 *uuid)
 {
 	struct nl_volume *copy = pool_copy_up(p, uuid), *reply __put = NULL;
 	struct nl_borrowed attached;
-	int err;
+	int err = 0;
 
 	if (pool_device_up(p, uuid) || !find_by_uuid(p, uuid, &attached))
 		return EXIT_OK;
-	if (serves(copy) && !attached.remote)
-		err = nl_attach_copy(p->nl, copy->minor, &reply);
-	else
+	/* The module refuses a copy that has given its device away, or has just stopped. */
+	if (!serves(copy) || nl_attach_copy(p->nl, copy->minor, &reply))
 		err = nl_attach_borrowed(p->nl, p->name, &attached, &reply);
 	if (err)
 		return pooled_fail(p, attached.name, err);
@@ -135,6 +131,5 @@ int devices_end(struct pool *p, const u8 *uuid, const struct pool_volume *heir)
 		return devices_remove(attached.name);
 	memcpy(attached.uuid, heir->uuid, sizeof(attached.uuid));
 	attached.size = heir->size;
-	attached.remote = copy_may_leave(p->sight, heir, p->self);
 	return devices_add(p, &attached);
 }

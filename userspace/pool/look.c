@@ -13,6 +13,7 @@
 #include "devices.h"
 #include "pool.h"
 #include "suspect.h"
+#include "upgrade.h"
 
 #define LEADERLESS_MS	15000	/* an election is no news */
 #define UNFIT	(RAFTBLK_TROUBLE_DISK_HANGS | RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_LOST_LOG)
@@ -99,6 +100,8 @@ static enum seen judge(struct nl_volume *vol, struct nl_member *m)
 		return !works ? SEEN_BAD : behind ? SEEN_BEHIND : SEEN_GOOD;
 	if (!works)
 		return SEEN_SILENT;
+	if (vol->features & RAFTBLK_FEATURE_DEVICES)
+		return SEEN_ARRIVING;
 	return !behind && old && member_writes(vol, old) ? SEEN_WAITING : SEEN_ARRIVING;
 }
 
@@ -119,12 +122,22 @@ static void look_at_group(struct sight_copy *copy, struct nl_volume *vol)
 	}
 }
 
+/* As in Documentation/internals/devices.md.  After these two faults, the disk is not to blame. */
+static bool hands_over(const struct nl_volume *vol)
+{
+	if (vol->bare || !(vol->features & RAFTBLK_FEATURE_DEVICES))
+		return false;
+	return (vol->fault || vol->removed) && vol->fault != -EUCLEAN &&
+	       vol->fault != -EOPNOTSUPP && !vol->has.elsewhere;
+}
+
 /* @lv is NULL if LVM does not list it. */
 static void look_at_member(struct sight_copy *copy, struct nl_volume *vol, const struct lv *lv)
 {
 	/* A member that also runs elsewhere has stopped, but has not left. */
 	copy->state = vol->fault || vol->has.elsewhere ? COPY_STOPPED :
 		      vol->removed ? COPY_LEFT : COPY_UP;
+	copy->hands_over = hands_over(vol);
 	copy->alone = true;
 	list_for_each(m, vol->members)
 		copy->alone &= m->self || !(m->flags & (RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW));
@@ -150,6 +163,7 @@ static void look_at_copy(struct pool *p, const u8 *uuid)
 	memcpy(copy->uuid, uuid, sizeof(copy->uuid));
 	if (vol) {
 		look_at_member(copy, vol, lv);
+		copy->lacks_features = s->upgraded && pooled_features(p) & ~vol->features;
 		return;
 	}
 	copy->state = copy_is_blank(lv) ? COPY_BLANK : COPY_DOWN;

@@ -27,24 +27,6 @@ bool volume_is_moving(const struct catalog *c, const struct sight *s, const stru
 	return leaves && v->state == VOLUME_READY;
 }
 
-/* After a move was taken back, its learner may still take the place of any voter. */
-static bool is_cancelled(const struct sight *s, const struct place *p)
-{
-	if (p->wanted || seen_votes(p->seen))
-		return false;
-	return p->seen != SEEN_ABSENT || (p->own != OWN_BROKEN && sight_hears(s, p->machine));
-}
-
-bool copy_may_leave(const struct sight *s, const struct pool_volume *v, u32 machine)
-{
-	if (!volume_place(v, machine))
-		return false;
-	volume_for_each_place(p, v)
-		if (s->upgraded && is_cancelled(s, p))
-			return true;
-	return !volume_wants(v, machine);
-}
-
 /* ---- what holds a copy ---- */
 
 static bool is_held_by(const struct pool_snapshot *snap, const struct pool_volume *v, u32 machine)
@@ -72,14 +54,9 @@ static bool is_beside_other_copy(const struct pool_snapshot *snap, const struct 
 	return false;
 }
 
-/* The catalog does not say whether a device is open or has a service, so any device counts. */
-static struct obstacle check_release(const struct catalog *c, const struct sight *s,
-				     const struct pool_volume *v, u32 machine)
+static struct obstacle check_release(const struct catalog *c, const struct pool_volume *v,
+				     u32 machine)
 {
-	bool given_up = catalog_is_drained(c, machine) && !sight_hears(s, machine);
-
-	if (volume_has_user(v, machine) && !given_up)
-		return OBSTACLE(ATTACHED, machine);
 	catalog_for_each(r, c, RECORD_SNAPSHOT)
 		if (is_held_by(&r->snapshot, v, machine) &&
 		    !is_beside_other_copy(&r->snapshot, v, machine))
@@ -109,7 +86,7 @@ struct obstacle copy_obstacle(const struct catalog *c, const struct sight *s,
 
 	if (!volume_wants(v, from))
 		return OBSTACLE(NO_COPY, from);
-	return o.kind ? o : check_release(c, s, v, from);
+	return o.kind ? o : check_release(c, v, from);
 }
 
 struct obstacle order_move(const struct catalog *c, const struct sight *s, struct pool_volume *v,
@@ -117,7 +94,7 @@ struct obstacle order_move(const struct catalog *c, const struct sight *s, struc
 {
 	struct obstacle o = copy_obstacle(c, s, v, from);
 
-	/* 'attach' of release 0.3 would give its device to a copy that is leaving. */
+	/* In release 0.3, a device ends with its machine's copy. */
 	if (!s->upgraded)
 		return OBSTACLE(OLD_RELEASE);
 	if (!volume_wants(v, from) && volume_wants(v, to))
@@ -131,13 +108,13 @@ struct obstacle order_move(const struct catalog *c, const struct sight *s, struc
 	return OBSTACLE(NONE);
 }
 
-/* The new copy may get its vote all the same, and then a device on its machine may use it. */
+/* The new copy may get its vote all the same.  Then tend moves it back. */
 bool order_stay(struct pool_volume *v, u32 from, u32 to)
 {
 	struct place *old = volume_place(v, from), *new = volume_place(v, to);
 
 	if (old && !old->wanted && old->seen == SEEN_GOOD && volume_wants(v, to) &&
-	    !seen_votes(new->seen) && !volume_has_user(v, to)) {
+	    !seen_votes(new->seen)) {
 		old->wanted = true;
 		new->wanted = false;
 	}
@@ -161,13 +138,15 @@ static struct obstacle check_more(const struct catalog *c, const struct sight *s
 	return o.kind || nr >= copies ? o : OBSTACLE(FEW_MACHINES);
 }
 
-/* Copies that are not good have to go.  Then come those that are free to, drained ones first. */
+/* Copies that are not good have to go.  Then come drained ones, and those that no device reads. */
 static u32 rank_to_go(const struct catalog *c, const struct sight *s, const struct pool_volume *v,
 		      const struct place *p)
 {
 	if (!place_is_good(s, p))
-		return 3;
-	return check_release(c, s, v, p->machine).kind ? 0 : 1 + catalog_is_drained(c, p->machine);
+		return 4;
+	if (check_release(c, v, p->machine).kind)
+		return 0;
+	return catalog_is_drained(c, p->machine) ? 3 : 1 + !volume_has_user(v, p->machine);
 }
 
 static struct place *next_to_go(const struct catalog *c, const struct sight *s,
@@ -213,7 +192,7 @@ static struct obstacle shed(const struct catalog *c, const struct sight *s, stru
 	while (!o.kind && volume_count_wanted(v) > copies) {
 		struct place *p = next_to_go(c, s, v);
 
-		o = check_release(c, s, v, p->machine);
+		o = check_release(c, v, p->machine);
 		p->wanted = false;
 	}
 	return o.kind ? o : check_good(s, v);
@@ -237,15 +216,28 @@ struct obstacle order_copies(const struct catalog *c, const struct sight *s, str
 	return o;
 }
 
+/* A removal may be done, or on its way.  Then tend makes that copy again. */
+static void unshed(struct pool_volume *v, const struct pool_volume *old)
+{
+	v->copies = old->copies;
+	volume_for_each_place(p, v)
+		if (volume_wants(old, p->machine) && volume_count_wanted(v) < v->copies)
+			p->wanted = true;
+}
+
 bool order_copies_back(const struct catalog *c, const struct sight *s, struct pool_volume *v,
 		       const struct pool_volume *old)
 {
 	struct pool_volume next = *v;
 
+	if (old->copies > v->copies) {
+		unshed(v, old);
+		return true;
+	}
 	volume_for_each_place(p, &next) {
 		if (!p->wanted || volume_wants(old, p->machine))
 			continue;
-		if (check_release(c, s, &next, p->machine).kind)
+		if (check_release(c, &next, p->machine).kind)
 			return false;
 		p->wanted = false;
 	}

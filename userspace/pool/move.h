@@ -2,7 +2,8 @@
 /*
  * Orders that move a volume's copy, or change their number.  They only say which places are wanted,
  * and tend does the rest as after a loss.  Each changes nothing if it meets an obstacle, and may be
- * repeated.  The volume is ready.  Nothing here does I/O.
+ * repeated.  The volume is ready, and has RAFTBLK_FEATURE_DEVICES before an order is stored.
+ * Nothing here does I/O.
  */
 #ifndef RAFTBLK_TOOL_POOL_MOVE_H
 #define RAFTBLK_TOOL_POOL_MOVE_H
@@ -14,7 +15,6 @@ enum obstacle_kind {
 	OBSTACLE_OLD_RELEASE,	/* see sight.upgraded */
 	OBSTACLE_CHANGING,	/* a copy is arriving or leaving */
 	OBSTACLE_BAD_COPY,	/* the copy on @machine is needed, and is not good */
-	OBSTACLE_ATTACHED,	/* the device on @machine may end with its copy */
 	OBSTACLE_SNAPSHOT,	/* no machine with a copy would have @snapshot */
 	OBSTACLE_NO_COPY,	/* @machine has none to give */
 	OBSTACLE_UNFIT,		/* @machine cannot take one */
@@ -33,9 +33,6 @@ bool volume_is_changing(const struct pool_volume *v);
 /* Is a working copy about to go?  Not in a drain or under a writer, which may last for ever. */
 bool volume_is_moving(const struct catalog *c, const struct sight *s, const struct pool_volume *v);
 
-/* Could the copy on @machine leave because of an order that is stored already? */
-bool copy_may_leave(const struct sight *s, const struct pool_volume *v, u32 machine);
-
 /* Does @machine have a snapshot of @v, or take one? */
 bool copy_has_snapshots(const struct catalog *c, const struct pool_volume *v, u32 machine);
 
@@ -50,7 +47,7 @@ bool order_stay(struct pool_volume *v, u32 from, u32 to);
 
 struct obstacle order_copies(const struct catalog *c, const struct sight *s, struct pool_volume *v,
 			     u32 copies);
-/* Go back to the copies of @old, after an order for more.  Return false if that is not safe. */
+/* Go back to the copies of @old.  Return false if that is not safe. */
 bool order_copies_back(const struct catalog *c, const struct sight *s, struct pool_volume *v,
 		       const struct pool_volume *old);
 

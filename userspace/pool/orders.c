@@ -100,7 +100,7 @@ u32 snapshot_cloners(const struct catalog *c, const struct sight *s,
 
 /*
  * A snapshot may be from a time with more copies.  Then a rollback has to choose, and keeps those
- * that the volume has now, because a service needs its copy.
+ * that the volume has now, so that no device loses its local copy.
  */
 static bool keeps_copy(const struct catalog *c, const struct sight *s, const struct pool_volume *v,
 		       u32 machine)

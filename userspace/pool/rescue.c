@@ -282,7 +282,6 @@ static int carry_attachment(struct change *c)
 		return EXIT_OK;
 	memcpy(attached.uuid, c->new.uuid, sizeof(attached.uuid));
 	attached.size = c->new.size;
-	attached.remote = false;
 	volume_user_add(&c->new, c->p->self);
 	return devices_add(c->p, &attached);
 }

@@ -50,9 +50,11 @@ enum copy_state {
  * @room: the largest size of the volume that fits on it; 0 unless it is up
  * @used: what it takes of the thin pool
  * @alone: it is a majority by itself, so no member would notice that it is old.  Also in doubt
+ * @hands_over: it has stopped or left, and the module is about to move its device to a client
  * @leaderless: it has been without a leader for a while
  * @leads: it leads, with a majority.  Only then do the fields below count
  * @settled: no change of @group is under way
+ * @lacks_features: the pool was upgraded, but this volume was not
  */
 struct sight_copy {
 	u8 uuid[16];
@@ -60,9 +62,11 @@ struct sight_copy {
 	u64 room;
 	u64 used;
 	bool alone;
+	bool hands_over;
 	bool leaderless;
 	bool leads;
 	bool settled;
+	bool lacks_features;
 	u64 size;
 	struct sight_group group;
 };

@@ -79,8 +79,18 @@ static struct candidate weigh(const struct pool_volume *v, struct load *from, st
 	return move;
 }
 
+/* Within each rule, a copy that a device reads moves only if no other one helps. */
+static u32 rank_of(const struct candidate *move)
+{
+	if (move->relief <= 0 && move->gain <= 0)
+		return 0;
+	return (move->relief > 0 ? 3 : 1) + !volume_has_user(move->v, move->from->machine);
+}
+
 static bool is_better(const struct candidate *a, const struct candidate *b)
 {
+	if (rank_of(a) != rank_of(b))
+		return rank_of(a) > rank_of(b);
 	return a->relief != b->relief ? a->relief > b->relief : a->gain > b->gain;
 }
 

@@ -21,6 +21,7 @@
 #include "suspect.h"
 #include "take.h"
 #include "tend.h"
+#include "upgrade.h"
 
 #define IDLE_MS		10000
 #define SOON_MS		2000	/* after a failure */
@@ -126,6 +127,8 @@ static int do_chore(struct pool *p, const struct chore *chore, const struct pool
 		return copy_renew(p, v, &f->refused);
 	case CHORE_EXTEND:
 		return extend(p, v);
+	case CHORE_UPGRADE:
+		return pooled_upgrade(p, v);
 	default:
 		return ask_group(p, v, &(struct raftblk_change){ .kind = RAFTBLK_CHANGE_RESIZE,
 								 .size = v->wanted_size / 512 });
@@ -150,6 +153,7 @@ static void tell(const struct pool *p, const struct chore *chore, const struct p
 		[CHORE_RENEW] = "began a new copy in place of the old one",
 		[CHORE_EXTEND] = "enlarged its logical volume",
 		[CHORE_RESIZE] = "it has its new size",
+		[CHORE_UPGRADE] = "it is upgraded",
 	};
 
 	if (!done[chore->kind])

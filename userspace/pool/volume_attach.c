@@ -10,40 +10,27 @@
 #include "../module/volume.h"
 #include "admin.h"
 #include "devices.h"
-#include "move.h"
 #include "orders.h"
 #include "store.h"
 
 /* ---- attach ---- */
 
-/* @was_local: the volume is attached here already, and its device may use this machine's copy */
-struct attach_order {
-	struct nl_borrowed *attached;
-	bool was_local;
-};
-
 static int enter_user(struct pool *p, void *arg)
 {
-	const struct attach_order *order = arg;
-	struct nl_borrowed *attached = order->attached;
-	const struct pool_volume *v = catalog_volume(p->catalog, attached->uuid);
+	const struct nl_borrowed *attached = arg;
 
-	/* From this change on, no command moves this machine's copy.  But one may have begun to. */
-	attached->remote = v && !order->was_local && copy_may_leave(p->sight, v, p->self);
 	return pool_refused(p, attached->name, order_attach(p->catalog, attached->uuid, p->self));
 }
 
 /* A deleted volume of the same name may still have its device here. */
-static int check_name(struct pool *p, const struct pool_volume *v, bool *was_local)
+static int check_name(struct pool *p, const struct pool_volume *v)
 {
 	struct nl_borrowed old;
 	u8 pool[16];
 
 	if (devices_find(v->name, &old, pool)) {
-		if (!memcmp(old.uuid, v->uuid, sizeof(old.uuid))) {
-			*was_local = !old.remote;
+		if (!memcmp(old.uuid, v->uuid, sizeof(old.uuid)))
 			return EXIT_OK;
-		}
 		if (!memcmp(pool, p->uuid, sizeof(pool)))
 			return fail(REFUSED(EXISTS), "an earlier volume '%s' is still attached here; first run "
 				    "'raftblk detach %s/%s'", v->name, p->name, v->name);
@@ -61,7 +48,6 @@ static int check_name(struct pool *p, const struct pool_volume *v, bool *was_loc
 int pooled_attach(struct pool *p, const char *volume)
 {
 	struct nl_borrowed attached = { .size = 0 };
-	struct attach_order order = { .attached = &attached };
 	struct pool_volume v;
 	int ret = pool_find_volume(p, volume, &v);
 
@@ -72,13 +58,10 @@ int pooled_attach(struct pool *p, const char *volume)
 	attached.size = v.size;
 	attached.block_size = v.block_size;
 	pool_lock(p, POOL_LOCK_FOREVER);
-	ret = pool_look_at_volumes(p) ?: check_name(p, &v, &order.was_local) ?:
-	      store_change(p, enter_user, &order) ?: devices_add(p, &attached) ?:
+	ret = pool_look_at_volumes(p) ?: check_name(p, &v) ?:
+	      store_change(p, enter_user, &attached) ?: devices_add(p, &attached) ?:
 	      devices_up(p, v.uuid);
 	pool_unlock(p);
-	if (!ret && attached.remote && !pool_device_up(p, v.uuid))
-		fputs("This machine's copy may be about to move, so the device does without it, and can have no "
-		      "service. If the copy stays, detach the volume and attach it again.\n", stderr);
 	return ret;
 }
 

@@ -10,6 +10,7 @@
 #include "move.h"
 #include "spread.h"
 #include "store.h"
+#include "upgrade.h"
 
 #define REPORT_MS	30000	/* for the machines to free an old copy, and to report a new one */
 
@@ -71,10 +72,6 @@ static int refuse(const struct pool *p, const struct pool_volume *v, struct obst
 	case OBSTACLE_BAD_COPY:
 		return fail(REFUSED(MAJORITY_AT_RISK), "%s/%s could lose its majority, because its copy on %s is "
 			    "away, behind or broken; see 'raftblk status %s'", pool, name, host, pool);
-	case OBSTACLE_ATTACHED:
-		return fail(REFUSED(IN_USE), "%s/%s is attached on %s, whose programs and service need the copy "
-			    "there; first run 'raftblk detach %s/%s' there. If %s is gone for good, drain it",
-			    pool, name, host, pool, name, host);
 	case OBSTACLE_SNAPSHOT:
 		return fail(REFUSED(LAST_COPY), "%s is the last machine with both a copy of %s/%s and its snapshot "
 			    "'%s', and snapshots do not move; first run 'raftblk snapshot delete %s/%s@%s'",
@@ -111,6 +108,15 @@ static int enter_order(struct pool *p, void *arg)
 				   order_copies(p->catalog, p->sight, v, j->copies));
 	j->v = *v;
 	return ret;
+}
+
+/*
+ * Refuse what the catalog already speaks against.  Then make sure that no device ends with its
+ * copy: tend may not have upgraded this volume yet.
+ */
+static int prepare_order(struct pool *p, struct job *j)
+{
+	return enter_order(p, j) ?: pooled_upgrade(p, &j->v);
 }
 
 static int enter_undo(struct pool *p, void *arg)
@@ -229,19 +235,25 @@ static bool await_job(struct pool *p, struct job *j)
 	return true;
 }
 
-/* An order for fewer copies stands, because a removal may be on its way. */
+static const char *outcome(const struct job *j)
+{
+	if (j->undone && !j->to && j->copies < j->before.copies)
+		return "The volume keeps its number of copies, and gets back any that has left already";
+	return j->undone ? "The volume keeps the copies that it had" :
+	       is_overruled(j) ? "The pool or another command has chosen other copies" :
+				 "The pool goes on with it as soon as it can";
+}
+
 static int give_up(struct pool *p, struct job *j)
 {
 	int code = is_overruled(j) ? EXIT_ERROR : EXIT_TIMEOUT;
 
 	if (j->v.state != VOLUME_READY)
 		return fail(REFUSED(NOT_FOUND), "%s/%s was deleted or rolled back meanwhile", p->name, j->v.name);
-	if ((j->to || j->copies > j->before.copies) && store_change(p, enter_undo, j))
+	if ((j->to || j->copies != j->before.copies) && store_change(p, enter_undo, j))
 		j->undone = false;
 	fail(code, "%s/%s: the change has not succeeded. %s; see 'raftblk status %s'", p->name, j->v.name,
-	     j->undone ? "The volume keeps the copies that it had" :
-	     is_overruled(j) ? "The pool or another command has chosen other copies" :
-			       "The pool goes on with it as soon as it can", p->name);
+	     outcome(j), p->name);
 	if (j->to)
 		pool_tell_trouble(p, j->to);
 	volume_for_each_place(place, &j->v)
@@ -256,9 +268,6 @@ static void tell_left_behind(const struct pool *p, const struct job *j)
 	sight_for_each_machine(m, p->sight) {
 		bool had = volume_wants(&j->before, m->id), has = volume_wants(&j->v, m->id);
 
-		if (has && !had && volume_has_user(&j->v, m->id))
-			fprintf(stderr, "The device on %s reads from its new copy only after 'raftblk detach' and "
-				"'raftblk attach'.\n", pool_host(p, m->id));
 		if (had && !has && copy_has_snapshots(p->catalog, &j->v, m->id))
 			fprintf(stderr, "The snapshots on %s stay there, and keep their room.\n",
 				pool_host(p, m->id));
@@ -288,8 +297,10 @@ static int confirm_fewer(const struct pool *p, const struct job *j, confirm_fn *
 int pooled_set_copies(struct pool *p, const struct pool_volume *v, u32 copies, confirm_fn *confirm)
 {
 	struct job j = { .v = *v, .before = *v, .copies = copies, .may_shed = copies < v->copies };
-	int ret = j.may_shed ? enter_order(p, &j) ?: confirm_fewer(p, &j, confirm) : EXIT_OK;
+	int ret = copies == v->copies ? EXIT_OK : prepare_order(p, &j);
 
+	if (!ret && j.may_shed)
+		ret = confirm_fewer(p, &j, confirm);
 	ret = ret ?: store_change(p, enter_order, &j);
 	if (ret)
 		return ret;
@@ -307,7 +318,7 @@ int pooled_move(struct pool *p, const struct pool_volume *v, u32 from, u32 to, b
 {
 	struct job j = { .v = *v, .from = from, .to = to };
 	int ret = dry_run ? enter_order(p, &j) :
-			    store_change(p, enter_order, &j) ?: finish_job(p, &j);
+		  prepare_order(p, &j) ?: store_change(p, enter_order, &j) ?: finish_job(p, &j);
 
 	if (!ret)
 		printf("%s/%s %s a copy on %s, and none on %s\n", p->name, v->name,
@@ -333,12 +344,11 @@ static int await_earlier_moves(struct pool *p)
 static void tell_held(const struct pool *p, const struct pool_volume *v, u32 from)
 {
 	printf("%s/%s stays on %s, because %s\n", p->name, v->name, pool_host(p, from),
-	       volume_has_user(v, from) ? "it is attached there" :
 	       copy_has_snapshots(p->catalog, v, from) ? "it has snapshots there" :
 							 "not all its copies are good");
 }
 
-/* A run may take days, so the copy may have got a device or a snapshot since the plan. */
+/* A run may take days, so the copy may have got a snapshot since the plan. */
 static int enter_planned(struct pool *p, void *arg)
 {
 	struct job *j = arg;
@@ -354,8 +364,12 @@ static int enter_planned(struct pool *p, void *arg)
 
 static int run_planned(struct pool *p, struct job *j)
 {
-	int ret = store_change(p, enter_planned, j) ?: j->held ? EXIT_OK : finish_job(p, j);
+	int ret = store_read(p) ?: enter_planned(p, j);
 
+	if (!ret && !j->held)
+		ret = pooled_upgrade(p, &j->v) ?: store_change(p, enter_planned, j);
+	if (!ret && !j->held)
+		ret = finish_job(p, j);
 	if (ret)
 		fprintf(stderr, "The moves before this one are done. 'raftblk balance %s' makes a new plan.\n",
 			p->name);

@@ -247,8 +247,9 @@ bool health_needs_vote(struct nl_volume *vol)
 	struct view v;
 
 	view_init(&v, vol, 0);
-	return raftblk_verdict_needs_self(&v.facts, &v.verdict, member_writer(vol, 0),
-					  member_holder(vol, 0));
+	return raftblk_verdict_needs_self(&v.facts, &v.verdict,
+					  member_beside(vol, member_writer(vol, 0)),
+					  member_beside(vol, member_holder(vol, 0)));
 }
 
 bool health_needs_self(struct nl_volume *vol, char why[HEALTH_TEXT])

@@ -78,16 +78,17 @@ static void tell_copy_fault(const struct view *v, struct health *h)
 		add(h->next, "a copy of this machine's disk runs elsewhere; ");
 	} else if (v->vol->fault == RAFTBLK_FAULT_SUSPECT) {
 		add(h->next, list_count(v->vol->members) > 1 ? "the pool builds this copy again from the "
-		    "others, once the thin pool works and the volume is closed here; " :
+		    "others, once the thin pool works; " :
 		    "this is the only copy; once the thin pool works, 'raftblk rescue %s/%s --force' takes it "
 		    "as it is; ", pool, v->vol->name);
 	} else if (v->vol->fault == -ENOSPC) {
-		add(h->next, "enlarge the thin pool; the pool then starts this copy again, once the "
-		    "volume is closed here; ");
+		add(h->next, "enlarge the thin pool; the pool then starts this copy again; ");
 	} else {
-		add(h->next, "check the disk and the thin pool; the pool starts this copy again once the "
-		    "volume is closed here, or replaces it by itself; ");
+		add(h->next, "check the disk and the thin pool; the pool starts this copy again, or "
+		    "replaces it by itself; ");
 	}
+	if (has_device && h->verdict.cause == RAFTBLK_CAUSE_FAILED)
+		add(h->next, "that waits until the volume is closed here; ");
 	add(h->next, "see 'raftblk status %s'", pool);
 }
 

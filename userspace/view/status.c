@@ -349,7 +349,9 @@ static void show_device(struct nl_volume *vol)
 		printf(" in the pool %s%s", vol->pool, member_is_client(vol) ? "" : ", with a copy");
 	if (vol->has.shards)
 		printf(" in %" PRIu64 " shards", vol->shards);
-	if (member_is_client(vol) && !member_has_ticket(vol))
+	if (member_is_client(vol) && vol->has.pool && vol->path[0])
+		printf(", beside a copy on %s, ", vol->path);
+	else if (member_is_client(vol) && !member_has_ticket(vol))
 		printf(", not from a copy here, ");
 	else if (member_is_client(vol))
 		printf(", as client %s, ", vol->client_name);

@@ -129,10 +129,8 @@ static void test_fewer(void)
 	      "no bad copy may stay, and a refusal changes nothing");
 	volume_user_add(v, 1);
 	volume_user_add(v, 3);
-	check(order_copies(&c, &s, v, 2).kind == OBSTACLE_ATTACHED, "a standby that is off keeps its copy");
-	order_drain(&c, 1, true);
 	check(!order_copies(&c, &s, v, 2).kind && volume_wants(v, 3) && volume_wants(v, 5),
-	      "unless it is drained.  Bad copies go first, then the fullest that is not attached");
+	      "bad copies go first, then the fullest that is not attached");
 	for (u32 i = 0; i < three.nr; i++)
 		three.member[i].flags = RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW;
 	check(rescue_copies(&pool, &old, &three) == 3, "a rescue without a record counts the voters");
@@ -150,10 +148,6 @@ static void test_leaving(void)
 	check(volume_is_moving(&c, &s, v), "balance waits for an earlier move");
 	volume_place(v, 4)->seen = SEEN_WAITING;
 	check(!volume_is_moving(&c, &s, v), "but not for a copy that waits for a writer");
-	volume_place(v, 4)->seen = SEEN_GOOD;
-	volume_place(v, 1)->seen = SEEN_ABSENT;
-	s.upgraded = false;
-	check(!copy_may_leave(&s, v, 2), "before the upgrade, a wanted copy always gets its device");
 }
 
 /* All five machines have the snapshot.  Return the new volume. */
@@ -180,11 +174,13 @@ static void test_rollback(void)
 
 	check(volume_wants(v, 3) && volume_wants(v, 4) && volume_wants(v, 5),
 	      "a rollback to a time with more copies keeps the present ones");
-	check(volume_wants(roll_back(1, ON(2)), 2), "also the only one, where a service may run");
+	check(volume_wants(roll_back(1, ON(2)), 2), "also the only one");
 }
 
 static void test_spread(void)
 {
+	const struct pool_volume *spare;
+
 	begin(5);
 	for (u32 i = 0; i < 12; i++)
 		create(3, ANY);
@@ -196,7 +192,8 @@ static void test_spread(void)
 	begin(2);
 	for (u32 i = 0; i < 4; i++)
 		volume_user_add(create(1, ON(1)), 1);
-	check(!balance() && plan.nr_held == 4, "attached copies stay, and are named");
+	spare = create(1, ON(1));
+	check(balance() == 2 && volume_wants(spare, 2), "attached copies move too, but last");
 
 	begin(2);
 	for (u32 i = 0; i < 6; i++)

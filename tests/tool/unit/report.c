@@ -202,7 +202,7 @@ static void test_moving(void)
 	says("balance would refuse before the upgrade", "tank DEGRADED: ", "!raftblk balance");
 	r->pool.sight->upgraded = true;
 	says("another machine has room", "tank DEGRADED: ", "'raftblk balance tank' moves");
-	volume_user_add(db, 1);
+	volume_place(db, 2)->seen = SEEN_BEHIND;
 	says("but the copy has to stay", "tank DEGRADED: ", "!raftblk balance");
 
 	begin(3);

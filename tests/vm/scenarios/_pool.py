@@ -160,6 +160,20 @@ def create_many(lab, node, count):
     return names
 
 
+def hold_lock(node, name):
+    """Return the command.  It ends when /tmp/held is removed."""
+    command = node.spawn(f'raftblk lock {POOL}/{name} job --grace 30s -- sh -c '
+                         '"touch /tmp/held; while [ -e /tmp/held ]; do sleep 2; done"')
+    node.lab.wait(lambda: not node.run('test -e /tmp/held', check=False).rc, 60, 'the lock',
+                  every=1)
+    return command
+
+
+def release_lock(node, command):
+    node.run('rm /tmp/held')
+    command.wait(60, check=True)
+
+
 def udev_link(node, name):
     """Make the link to an attached volume, as udev would, and return it."""
     path = f'/dev/raftblk/{name}'

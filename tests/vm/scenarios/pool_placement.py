@@ -4,6 +4,9 @@
 The volume is made while a machine is away.  n5 has sectors of 4096 bytes.
 """
 
+import subprocess
+import tempfile
+
 from rblab.oracle import Oracle
 
 import _pool
@@ -77,27 +80,60 @@ def choose_machines(lab):
     refused(n5, f'create {POOL}/no --size 8M --block-size 512 --on n5', 'sectors of 4096')
 
 
-def move_and_count(lab, load):
+def change_count(lab, load):
     n1, n2, *_ = lab
-    refused(n2, f'balance {DB} --from n1 --to n4', 'is attached on n1')
     refused(n2, f'set {DB} copies=6', 'too few')
     refused(n2, f'set {DB} copies=1', '--yes')
-    follow(lab, PAGE, 'Move one copy', after=load.goes_on)
-    expect('copies', holders(lab), [1, 3, 4])
     counts = []
     follow(lab, PAGE, 'Change the number of copies',
            after=lambda *_: counts.append((len(holders(lab)), len(_pool.voters(n1, 'db')))))
     expect('copies and voters', counts, [(5, 5), (3, 3)])
     type_on(n2, f'raftblk set {DB} copies=1 --yes')
     expect('copies', holders(lab), [1])
-    load.stop()
+    load.goes_on()
 
 
-def attach_during_move(lab, load):
-    """The only copy leaves a machine that begins to write meanwhile, and the command is killed."""
+def stall_backup(lab, node):
+    """Return the command.  It has begun to write, and goes on when /tmp/stalled is removed."""
+    command = node.spawn(f'{{ raftblk backup {DB} -; echo $? >/tmp/code; }} | '
+                         '{ dd bs=1 count=1; touch /tmp/stalled; '
+                         'while [ -e /tmp/stalled ]; do sleep 2; done; cat; } >/tmp/backup')
+    lab.wait(lambda: not node.run('test -e /tmp/stalled', check=False).rc, 120, 'the backup',
+             every=1)
+    return command
+
+
+def finish_backup(node, command):
+    """Return the content of the volume."""
+    node.run('test ! -e /tmp/code && rm /tmp/stalled')
+    node.lab.say(command.wait(120).err)
+    expect('exit code of the backup', node.run('cat /tmp/code').out, '0\n')
+    with tempfile.NamedTemporaryFile() as image, tempfile.NamedTemporaryFile() as raw:
+        image.write(node.run('cat /tmp/backup').raw)
+        image.flush()
+        subprocess.run(['qemu-img', 'convert', '-O', 'raw', image.name, raw.name], check=True)
+        return raw.read()
+
+
+def move_unattached(lab, load):
+    """n2 has only a copy, and holds a lock and makes a backup while that leaves."""
+    n1, n2, *_ = lab
+    data = n1.run('head -c 1048576 /dev/urandom | tee /tmp/data').raw
+    n1.run(f'dd if=/tmp/data of={load.oracle.device} bs=1M seek=4 oflag=direct conv=fsync')
+    lock, backup = _pool.hold_lock(n2, 'db'), stall_backup(lab, n2)
+    follow(lab, PAGE, 'Move one copy', after=load.goes_on)
+    expect('copies', holders(lab), [1, 3, 4])
+    expect('the backup has the data', finish_backup(n2, backup)[4 << 20:5 << 20] == data)
+    expect('another holder', n1.run(f'raftblk lock {DB} job --nonblock --conflict-exit-code 9 '
+                                    '-- true', check=False).rc, 9)
+    refused(n2, f'down {POOL}', 'under a lock')
+    _pool.release_lock(n2, lock)
+
+
+def move_under_writer(lab, load):
+    """The only copy leaves the machine that writes, and the command is killed."""
     n1, n2, *_ = lab
     move = f'balance {DB} --from n1 --to n2'
-    n1.raftblk('detach', DB)
     n1.raftblk('snapshot', 'create', f'{DB}@last', timeout=300)
     refused(n1, move, "its snapshot 'last'")
     n1.raftblk('snapshot', 'delete', f'{DB}@last', timeout=300)
@@ -105,7 +141,6 @@ def attach_during_move(lab, load):
     n1.detach(f'echo $$ >/tmp/move.pid; exec raftblk {move}')
     lab.wait(lambda: 2 in places(n1)['db'], 60, 'the order', every=2)
     n1.run('kill -9 $(cat /tmp/move.pid)')
-    load.start(n1)
     _pool.start_tend(n2)
     type_on(n1, f'raftblk {move}')
     expect('copies', holders(lab), [2])
@@ -131,8 +166,9 @@ def run(lab):
     _pool.join(n4, n1)
     join_with_large_sectors(n5, n1)
     choose_machines(lab)
-    move_and_count(lab, load)
-    attach_during_move(lab, load)
+    move_unattached(lab, load)
+    change_count(lab, load)
+    move_under_writer(lab, load)
     even_out(lab)
     type_on(n3, f'raftblk set {DB} copies=3')
     load.stop()

@@ -96,6 +96,15 @@ def features(lab):
     return [node.status(POOL)['features'] for node in lab]
 
 
+def is_upgraded(node, name):
+    return 'devices' in node.status(f'{POOL}/{name}')['features']
+
+
+def await_upgraded(lab, name):
+    lab.wait(lambda: all(is_upgraded(node, name) for node in lab), 120, f'{name} to follow',
+             every=2)
+
+
 def run(lab):
     n1, n2, n3 = lab
     pool = Pool(lab)
@@ -120,9 +129,16 @@ def run(lab):
     pool.write_on(n2)
     pool.restart(n1)
     expect('features', features(lab), before)
+    n1.raftblk('upgrade', DB)
+    expect('a volume is ahead', is_upgraded(n1, 'db') or is_upgraded(n1, 'named'), False)
 
     lab.say(n3.raftblk('upgrade', POOL, timeout=300).out)
     lab.wait(lambda: all(FEATURE in has for has in features(lab)), 120, FEATURE, every=2)
+    await_upgraded(lab, 'db')
+    _pool.create(n1, 'clone', '--from', f'{DB}@old')
+    _pool.await_whole(lab, n1, 3)
+    await_upgraded(lab, 'clone')
+    n1.raftblk('delete', f'{POOL}/clone', '--yes', timeout=300)
     all_ok(lab, POOL)
     n1.raftblk('set', f'{POOL}/named', 'copies=1', '--yes', timeout=300)
     pool.goes_on()
