@@ -145,6 +145,11 @@ REPLACE(int, etc_unlock, int folder, const char *path, int err)
 	return err ? fail(EXIT_ERROR, "%s: %s", path, strerror(-err)) : EXIT_OK;
 }
 
+REPLACE(int, etc_check_writable, void)
+{
+	return EXIT_OK;
+}
+
 static void unlist(const struct volume *v, struct node *n)
 {
 	if (n->device[v->nr].minor)
@@ -157,7 +162,7 @@ REPLACE(int, etc_replace, const char *path, const void *text, size_t bytes)
 	struct volume *old = listed_in(path), *v = w.volume;
 	struct node *n = current->node;
 
-	if (mishap())
+	if (mishap() || (!w.calm && ails(n, AIL_NEARLY_FULL)))
 		return -ENOSPC;
 	while (!strstr(text, v->uuid_text))
 		v++;

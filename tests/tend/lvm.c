@@ -148,6 +148,22 @@ static struct lv *add(struct lvm_listing *l, enum lv_kind kind, const char *path
 	return lv;
 }
 
+/* Machines are nearly full in three ways: in their metadata, in their data, or for LVM. */
+bool fills_metadata(const struct node *n)
+{
+	return n->nr % 3 == 0;
+}
+
+static u32 threshold(const struct node *n)
+{
+	return n->nr % 3 == 2 ? 60 : 100;
+}
+
+REPLACE(u32, lv_threshold, const struct lv *thin_pool)
+{
+	return threshold(current->node);
+}
+
 static void add_thin_pool(struct lvm_listing *l, struct node *n)
 {
 	struct lv *thin = add(l, LV_THIN_POOL, THIN_PATH);
@@ -159,8 +175,14 @@ static void add_thin_pool(struct lvm_listing *l, struct node *n)
 		l->lv[l->nr++] = *r->lv;
 	}
 	thin->bytes = n->thin_bytes;
-	thin->data_percent = ails(n, AIL_FULL) ? 100 : 100 * used / n->thin_bytes;
-	thin->metadata_percent = ails(n, AIL_NEARLY_FULL) ? 90 : 1;
+	thin->data_percent = 100 * used / n->thin_bytes;
+	thin->metadata_percent = 1;
+	if (ails(n, AIL_NEARLY_FULL) && fills_metadata(n))
+		thin->metadata_percent = 90;
+	else if (ails(n, AIL_NEARLY_FULL))
+		thin->data_percent = min(threshold(n), 90U);
+	if (ails(n, AIL_FULL))
+		thin->data_percent = 100;
 	thin->partial = ails(n, AIL_DISK);
 	thin->failed = n->thin_failed;
 	thin->zeroes = true;
@@ -173,6 +195,9 @@ REPLACE(int, lvm_list, struct lvm_listing *l, const struct vg *vg)
 
 	if (strcmp(vg->id, group.id))
 		wrong("n%u acts on a listing that had no volume group", n->id);
+	/* tend keeps a slow answer for longer. */
+	if (n->nr % 4)
+		process_sleep(600);
 	lvm_listing_free(l);
 	*l = (struct lvm_listing){ 0 };
 	if (ret || ails(n, AIL_LVM_SILENT))
@@ -221,6 +246,8 @@ static int begin_lvcreate(const struct lv *lv)
 		return EXIT_ERROR;
 	if (!n->has_thin || n->thin_failed || ails(n, AIL_LVCREATE))
 		return refuse("the thin pool takes no new volume");
+	if (ails(n, AIL_NEARLY_FULL) && threshold(n) < 100)
+		return refuse("the thin pool has reached its threshold");
 	trace("n%u makes %s", n->id, lv->path);
 	return EXIT_OK;
 }

@@ -318,6 +318,9 @@ void oracle_exit(const struct process *p, int code)
 	if (kind == TAKE ? !p->taken || !p->taken->good || p->gave_up :
 			   (kind == CREATE || kind == ROLL_BACK) && !made)
 		wrong("'%s' succeeds on n%u, but has not done that", p->line, p->node->id);
+	for_each_volume(v)
+		if (v->heir && v->heir->maker == p->pid && !v->orphan && p->node->device[v->nr].listed)
+			wrong("'%s' succeeds, but n%u has the old device", p->line, p->node->id);
 	count.taken_together += !!p->intent.together[1];
 }
 

@@ -109,6 +109,29 @@ static void check_deleted(const struct process *p, struct snapshot *s)
 	s->deleted = true;
 }
 
+/* Has @machine an older snapshot of the series of @s? */
+static bool has_older(const struct snapshot *s, u32 machine)
+{
+	for_each_snapshot(other)
+		if (is_kept(other) && same_series(s, other) &&
+		    snapshot_taker(catalog_snapshot(&stored, other->uuid), machine))
+			return true;
+	return false;
+}
+
+static void check_room(const struct process *p, const struct snapshot *s,
+		       const struct pool_snapshot *record)
+{
+	snapshot_for_each_taker(t, record) {
+		const struct thin_space *space = &catalog_machine(&stored, t->machine)->space;
+
+		if (space->data == 100 || space->metadata >= 80)
+			wrong("n%u is to take s%u, but has no room", t->machine, s->nr);
+		if (space->data >= 80 && p->intent.kind != ROLL_BACK && !has_older(s, t->machine))
+			wrong("n%u is nearly full, and frees nothing for s%u", t->machine, s->nr);
+	}
+}
+
 static struct snapshot *note_new(struct process *p, const struct pool_snapshot *record)
 {
 	struct snapshot *s = &w.snapshot[w.nr_snapshots];
@@ -125,6 +148,7 @@ static struct snapshot *note_new(struct process *p, const struct pool_snapshot *
 	for_each_snapshot(other)
 		if (!other->good && !other->deleted && !other->orphan && other->moment != s->moment)
 			wrong("s%u is asked for while s%u is being taken", s->nr, other->nr);
+	check_room(p, s, record);
 	count.attempts_again += p->taken && p->taken->moment != s->moment;
 	p->taken = s;
 	p->gave_up = false;

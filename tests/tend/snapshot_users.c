@@ -169,6 +169,8 @@ void snapshot_users_step(void)
 {
 	struct snapshot *s = w.nr_snapshots ? any_snapshot() : NULL;
 
+	if (s && w.faults & HAS_TIMERS && chance(10))
+		any_machine()->ails_until[AIL_NEARLY_FULL] = w.now + rnd(300 * SECOND);
 	if (chance(s ? 5 : 50))
 		take(0);
 	if (w.faults & HAS_TIMERS && chance(20))

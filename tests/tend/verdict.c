@@ -146,9 +146,9 @@ static void follow_on(struct node *n, enum pool_advice advice, const struct volu
 		remove_gone(n);
 	else if (advice == ADVICE_UNDRAIN || advice == ADVICE_REMOVE_OR_UNDRAIN)
 		command_drain(admin, n, false);
-	else if (advice == ADVICE_EXTEND_DATA)
+	else if (advice == ADVICE_EXTEND_DATA && ails(n, AIL_FULL))
 		n->ails_until[AIL_FULL] = 0;
-	else if (advice == ADVICE_EXTEND_METADATA)
+	else if (advice == (fills_metadata(n) ? ADVICE_EXTEND_METADATA : ADVICE_EXTEND_DATA))
 		n->ails_until[AIL_NEARLY_FULL] = 0;
 	else if (advice == ADVICE_REPAIR_THIN && n->thin_failed)
 		thin_pool_repair(n);

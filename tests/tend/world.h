@@ -269,7 +269,7 @@ struct process {
 enum ailment {
 	AIL_DISK,	/* all copies stop, and LVM changes nothing */
 	AIL_FULL,	/* the thin pool has no room at all */
-	AIL_NEARLY_FULL,
+	AIL_NEARLY_FULL,	/* see fills_metadata() */
 	AIL_LVCREATE,
 	AIL_LVM_SILENT,	/* it does not see the volume group, and lists nothing */
 	AIL_LVM_HANGS,
@@ -474,6 +474,7 @@ void module_send_event(void);
 struct replica *lv_at(const char *path);
 void lv_lose_copy(struct node *n, const struct volume *v);
 void lv_bring_back(struct node *n, struct volume *v);
+bool fills_metadata(const struct node *n);
 void lvs_boot(struct node *n);
 void lvs_fail(struct node *n);
 

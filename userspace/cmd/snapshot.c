@@ -166,7 +166,7 @@ static int create_in(const struct target *t, const struct args *a)
 
 	for (u32 i = 0; !ret && i < nr; i++)
 		ret = parse_new(t->pool, a->pos[i + 1], keep, snap, &snap[i]);
-	ret = ret ?: snapshots_take(t->pool, snap, nr);
+	ret = ret ?: snapshots_take(t->pool, snap, nr, (struct snapshot_purpose){ .keep = keep });
 	return ret || !keep ? ret : snapshots_prune(t->pool, snap, nr, keep);
 }
 

@@ -63,3 +63,11 @@ int etc_replace(const char *path, const void *buf, size_t bytes)
 		unlink(draft);
 	return err;
 }
+
+int etc_check_writable(void)
+{
+	int folder = etc_lock(), err = folder < 0 ? folder : etc_replace(ETC "/.probe", "\n", 1);
+
+	unlink(ETC "/.probe");
+	return etc_unlock(folder, ETC, err);
+}

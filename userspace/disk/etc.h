@@ -16,4 +16,7 @@ int etc_unlock(int folder, const char *path, int err);
 /* Return 0 or -errno. */
 int etc_replace(const char *path, const void *buf, size_t bytes);
 
+/* Could a file be replaced now?  Return an exit code, after a message. */
+int etc_check_writable(void);
+
 #endif /* RAFTBLK_TOOL_ETC_H */

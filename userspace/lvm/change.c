@@ -103,7 +103,7 @@ static struct lv describe_untagged(const struct lv *like, const char *name)
 /* Nobody knows whose data @lv has.  It stays inactive, because it may look like a member. */
 static int set_aside(const struct lv *lv)
 {
-	struct lv found = describe_untagged(lv, "found");
+	struct lv found = describe_untagged(lv, LVM_FOUND);
 	struct lvm_command rename = { .words = WORDS("lvrename", lv->path, found.path) };
 	int ret = change(LVS(lv), WORDS("lvchange", "--setactivationskip=y"), false) ?:
 		  lv_retag(LVS(lv), &found) ?: lv_set_active(LVS(lv), false);

@@ -14,6 +14,7 @@
 #define LVM_PATH	(2 * LVM_NAME + 8)
 #define LVM_ID		40
 
+#define LVM_FOUND	"found"
 #define LVM_TAG_VOLUME	"raftblk_volume="
 #define LVM_TAG_SHARD	"raftblk_shard="
 
@@ -52,6 +53,7 @@ struct vg {
  * @path: /dev/VG/NAME
  * @thin: the path of the thin pool that it is in, or ""
  * @disk: the physical volume on which a root or a shard begins, or ""
+ * @profile: the configuration profile that it or its group has, or ""
  * @pool: the UUID of its pool, or of its volume with shards
  * @uuid: that of a snapshot, or of a copy's or draft's volume.  If @begun, that of the volume or
  *	pool before the rescue
@@ -68,7 +70,9 @@ struct lv {
 	char path[LVM_PATH];
 	char thin[LVM_PATH];
 	char disk[LVM_NAME];
+	char profile[LVM_NAME];
 	u64 bytes;
+	u64 metadata_bytes;
 	dev_t rdev;
 	bool active;
 	bool linear;
@@ -122,6 +126,9 @@ const char *lv_full_name(const struct lv *lv);
 
 /* Has 'lvconvert --repair' left @lv behind, when it repaired the thin pool with the path @thin? */
 bool lv_is_old_metadata(const struct lv *lv, const char *thin);
+
+/* Has raftblk set @lv aside, because the thin pool had its data, and LVM did not list it? */
+bool lv_is_found(const struct lv *lv);
 
 /* Refuse two logical volumes with the same tags.  Return an exit code. */
 int lv_refuse_twins(const struct lv *a, const struct lv *b);

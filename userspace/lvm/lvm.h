@@ -76,6 +76,10 @@ int lv_create_thin_pool(const struct lv *lv, u64 metadata_bytes);
 /* Make a snapshot, a draft or a backup.  Only a draft is writable, and only a snapshot inactive. */
 int lv_snapshot(const struct lv *lv, const struct lv *origin);
 
+/* The percentage from which LVM's configuration refuses new thin volumes; 100 in doubt. */
+#define LVM_THRESHOLD_MIN	50
+u32 lv_threshold(const struct lv *thin_pool);
+
 int lv_extend(const struct lv *lv, u64 bytes);
 
 /* Give the first the tags of @as in one step.  The others lose and gain the same tags. */

@@ -108,9 +108,11 @@ static void add_lv(struct lvm_listing *l, const struct vg *vg, struct json_objec
 		   struct json_object *row)
 {
 	const char *name = text_of(row, "lv_name"), *thin = text_of(row, "pool_lv");
+	const char *profile = text_of(row, "lv_profile");
 	struct lv lv = {
 		.vg = *vg,
 		.bytes = number_of(row, "lv_size"),
+		.metadata_bytes = number_of(row, "lv_metadata_size"),
 		.rdev = makedev(number_of(row, "lv_kernel_major"), number_of(row, "lv_kernel_minor")),
 		.active = text_of(row, "lv_kernel_major")[0] != '-',
 		.linear = !strcmp(text_of(row, "lv_layout"), "linear"),
@@ -123,6 +125,8 @@ static void add_lv(struct lvm_listing *l, const struct vg *vg, struct json_objec
 	snprintf(lv.path, sizeof(lv.path), "/dev/%s/%s", vg->name, name);
 	if (thin[0])
 		snprintf(lv.thin, sizeof(lv.thin), "/dev/%s/%s", vg->name, thin);
+	snprintf(lv.profile, sizeof(lv.profile), "%s",
+		 profile[0] ? profile : text_of(row_at(group, "vg", 0), "vg_profile"));
 	lv_parse_tags(&lv, text_of(row, "lv_tags"), strstr(text_of(row, "lv_layout"), "pool"));
 	parse_state(&lv, row);
 	if (lv.kind == LV_ROOT || lv.kind == LV_SHARD)

@@ -17,7 +17,6 @@
 #include "run.h"
 #include "sync.h"
 
-#define REPORT_FD	4	/* on stdout, LVM mixes remarks into a report */
 #define TAIL_BYTES	(FAIL_LAST - 80)
 
 #define TELL_MS		15000

@@ -6,6 +6,7 @@
 #include "disks.h"
 
 #define LVM_LIMIT_MS	120000
+#define REPORT_FD	4	/* on stdout, LVM mixes remarks into a report */
 
 /**
  * struct lvm_command - a run of 'lvm'

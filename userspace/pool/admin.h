@@ -16,6 +16,7 @@
 #include "choose.h"
 #include "orders.h"
 #include "pool.h"
+#include "snapshot.h"
 
 #define POOL_PATIENCE_MS 120000	/* without any progress; LVM gets as long for a command */
 #define STAMP_LEN	16	/* "-20261231-235959", which follows the name of a series */
@@ -53,6 +54,9 @@ void pool_tell_trouble(const struct pool *p, u32 machine);
 void pool_tell_why(const struct pool *p, u32 machine, enum unfit why);
 void pool_tell_unfit(const struct pool *p, const struct pool_volume *v);
 
+/* Warn if the volume @uuid is larger than the thin pool of one of its copies. */
+void pooled_warn_of_size(const struct pool *p, const u8 *uuid);
+
 /* Explain why no volume can be made from the snapshot @uuid. */
 int snapshot_refuse_clone(const struct pool *p, const u8 *uuid);
 
@@ -87,7 +91,8 @@ int pooled_detach(struct pool *p, const char *volume, enum down_mode mode);
  * snapshot_take.c.  Take @nr snapshots of one moment, or none.  Each of @snap has volume, name and
  * series, and gets its record.
  */
-int snapshots_take(struct pool *p, struct pool_snapshot *snap, u32 nr);
+int snapshots_take(struct pool *p, struct pool_snapshot *snap, u32 nr,
+		   struct snapshot_purpose purpose);
 
 /* snapshot_rollback.c.  @force: even if the volume has fewer copies afterwards */
 int snapshot_rollback(struct pool *p, const struct pool_snapshot *snap, bool force);

@@ -16,6 +16,7 @@
 #define POOL_USERS		(POOL_MACHINES + RAFTBLK_MAX_CLIENTS)
 #define PROFILE_BYTES		1024
 #define POOL_HOST		65	/* a host name of Linux, and its zero */
+#define POOL_VG			128	/* the name of a volume group */
 #define POOL_ERROR		400
 #define POOL_WARN_PERCENT	70	/* of a thin pool's data or metadata */
 #define POOL_FULL_PERCENT	80	/* a thin pool gets no new copy from here on */
@@ -55,16 +56,47 @@ struct thin_space {
 	u8 trouble;
 };
 
+/* Thin volumes of one kind that the pool does not free.  @first: the name of one */
+struct leftovers {
+	u32 nr;
+	char first[32];
+};
+
+/**
+ * struct thin_usage - what takes the room in a thin pool, and what limits it
+ * @vg: the name of its volume group; "" if nothing here is known
+ * @growth: half of that group's free bytes.  The rest stays for the metadata and for a repair
+ * @data_limit, @metadata_limit: LVM makes no thin volume from these percentages on
+ * @lacks_tools: nor does raftblk, because 'thin_check' is missing
+ * @copies, @foreign: the percent that active copies take, and active thin volumes of others
+ * @backups, @found: the snapshots of backups; see lv_is_found()
+ */
+struct thin_usage {
+	char vg[POOL_VG];
+	u64 growth;
+	u8 data_limit;
+	u8 metadata_limit;
+	u8 lacks_tools;
+	u8 copies;
+	u8 foreign;
+	u32 nr_foreign;
+	struct leftovers backups;
+	struct leftovers found;
+};
+
 /**
  * struct machine_profile - what a machine reports beside its record, where 0.3 does not look
  * @sector_size: of its disks
  * @host: its host name, unchecked
+ * @snapshot_failed: LVM has refused its last snapshot, a short while ago
  *
  * A profile may be missing or old, so zeros mean "not known", and nothing is destroyed on its word.
  */
 struct machine_profile {
 	u32 sector_size;
 	char host[POOL_HOST];
+	struct thin_usage usage;
+	u8 snapshot_failed;
 };
 
 /**

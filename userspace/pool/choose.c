@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "choose.h"
+#include "room.h"
 
 bool volume_is_led(const struct sight *s, const struct pool_volume *v)
 {
@@ -54,7 +55,9 @@ enum unfit machine_unfit(const struct sight *s, const struct catalog *c, u32 mac
 		return UNFIT_AWAY;
 	if (!m)
 		return UNFIT_UNKNOWN;
-	return m->drained ? UNFIT_DRAINED : space_unfit(&m->space, bytes);
+	if (m->drained)
+		return UNFIT_DRAINED;
+	return space_unfit(&m->space, bytes) ?: room_lvm_refuses(m) ? UNFIT_FULL : FIT;
 }
 
 /* A copy that was to leave, and still works, can simply stay. */

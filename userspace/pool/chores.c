@@ -3,11 +3,10 @@
 
 #include "choose.h"
 #include "chores.h"
+#include "room.h"
 #include "snapshot.h"
 
 static_assert(CHORE_KINDS <= MEMORY_CHORES, "each kind has a pause of its own");
-
-#define RESTART_PERCENT	99	/* a copy that stopped in a fuller thin pool would stop again */
 
 /*
  * The chores are collected kind by kind, so that the list has the most urgent ones.

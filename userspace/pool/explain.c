@@ -5,7 +5,9 @@
 #include <string.h>
 
 #include "../lib/error.h"
+#include "../lib/size.h"
 #include "admin.h"
+#include "room.h"
 #include "snapshot.h"
 
 int pool_refused(const struct pool *p, const char *name, int err)
@@ -42,13 +44,24 @@ void pool_tell_trouble(const struct pool *p, u32 machine)
 	const struct pool_machine *m = catalog_machine(p->catalog, machine);
 	const char *host = pool_host(p, machine);
 
-	if (!sight_hears(p->sight, machine))
+	if (!pool_hears(p, machine))
 		fprintf(stderr, "  %s does not answer\n", host);
 	else if (m && m->error[0])
 		fprintf(stderr, "  %s says: %s\n", host, m->error);
 	else
 		fprintf(stderr, "  %s has not done its part; see 'systemctl status raftblk-tend@%s' there\n",
 			host, p->name);
+}
+
+static void tell_no_room(const struct pool *p, const struct pool_machine *m)
+{
+	u32 lvm_limit = room_lvm_limit(m, m->space.data < room_lvm_limit(m, false));
+	bool by_lvm = room_lvm_refuses(m) && lvm_limit < 100;
+
+	fprintf(stderr, "  %s has no room: its thin pool is %u %% full, its metadata %u %%, and %s for new "
+		"copies and snapshots is %u %%; 'raftblk status %s' says how to make room\n",
+		pool_host(p, m->id), m->space.data, m->space.metadata,
+		by_lvm ? "LVM's threshold" : "the limit", by_lvm ? lvm_limit : POOL_FULL_PERCENT, p->name);
 }
 
 void pool_tell_why(const struct pool *p, u32 machine, enum unfit why)
@@ -62,9 +75,7 @@ void pool_tell_why(const struct pool *p, u32 machine, enum unfit why)
 		fprintf(stderr, "  %s is drained; 'raftblk balance %s --undrain %s' ends that\n", host,
 			p->name, host);
 	else if (why == UNFIT_FULL)
-		fprintf(stderr, "  %s has no room: its thin pool is %u %% full, its metadata %u %%, and the "
-			"limit for new copies and snapshots is %u %%; enlarge it with 'lvextend', or delete "
-			"snapshots or volumes\n", host, m->space.data, m->space.metadata, POOL_FULL_PERCENT);
+		tell_no_room(p, m);
 	else if (why == UNFIT_SECTORS)
 		fprintf(stderr, "  %s has sectors of %u bytes, so it takes only volumes with --block-size 4096\n",
 			host, m->profile.sector_size);
@@ -81,6 +92,22 @@ void pool_tell_unfit(const struct pool *p, const struct pool_volume *v)
 		pool_tell_why(p, m->id, machine_unfit_for(p->sight, p->catalog, m->id, v));
 }
 
+void pooled_warn_of_size(const struct pool *p, const u8 *uuid)
+{
+	const struct pool_volume *v = catalog_volume(p->catalog, uuid);
+	const struct pool_machine *smallest = NULL;
+
+	catalog_for_each(r, p->catalog, RECORD_MACHINE)
+		if (v && volume_wants(v, r->machine.id) && r->machine.space.bytes &&
+		    (!smallest || r->machine.space.bytes < smallest->space.bytes))
+			smallest = &r->machine;
+	if (smallest && v->wanted_size > smallest->space.bytes)
+		fprintf(stderr, "Warning: %s/%s has %s, but the thin pool of %s has only %s. When that is full, "
+			"all copies in it stop; 'raftblk status %s' warns before.\n", p->name, v->name,
+			SIZE_TEXT(v->wanted_size), pool_host(p, smallest->id),
+			SIZE_TEXT(smallest->space.bytes), p->name);
+}
+
 int snapshot_refuse_clone(const struct pool *p, const u8 *uuid)
 {
 	const struct pool_snapshot *snap = catalog_snapshot(p->catalog, uuid);
@@ -93,6 +120,7 @@ int snapshot_refuse_clone(const struct pool *p, const u8 *uuid)
 	fail(0, "no machine that has %s/%s@%s can make a volume from it now:", p->name, snap->volume,
 	     snap->name);
 	snapshot_for_each_taker(t, snap)
-		pool_tell_why(p, t->machine, snapshot_unfit(p->sight, p->catalog, t->machine));
+		pool_tell_why(p, t->machine,
+			      clone_unfit(p->sight, p->catalog, t->machine, snap->log_bytes));
 	return EXIT_ERROR;
 }

@@ -45,4 +45,8 @@ bool judge_no_replacing(struct finding *f);
 /* Can a machine take another copy of @v, at least after its present rebuilds? */
 bool judge_has_spare(const struct pool *pool, const struct pool_volume *v);
 
+/* judge_room.c */
+
+void judge_room(struct judge *j, const struct pool_machine *m);
+
 #endif /* RAFTBLK_TOOL_JUDGE_INTERNAL_H */

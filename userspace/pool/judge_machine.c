@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The findings about a machine: it is away, its thin pool fills, or something has failed. */
+/* The findings about a machine: it is away, or something has failed. */
 #include "choose.h"
 #include "judge_internal.h"
 #include "memory.h"
-#include "spread.h"
 
 /* ---- away ---- */
 
@@ -94,28 +93,6 @@ static void emit(struct judge *j, u32 machine, enum raftblk_cause cause,
 	judge_emit(j, &f);
 }
 
-static void judge_filling(struct judge *j, const struct pool_machine *m, bool metadata)
-{
-	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_NONE, .machine = m->id);
-	u32 percent = metadata ? m->space.metadata : m->space.data;
-
-	if (percent < POOL_WARN_PERCENT)
-		return;
-	state(&f, metadata ? CONDITION_METADATA_FILLS : CONDITION_DATA_FILLS, .amount = percent);
-	if (percent >= POOL_FULL_PERCENT) {
-		f.cause = RAFTBLK_CAUSE_THIN_POOL_FULL;
-		state(&f, CONDITION_OVER_LIMIT);
-	} else {
-		state(&f, CONDITION_NEAR_LIMIT, .amount = POOL_FULL_PERCENT);
-	}
-	if (!metadata && spread_relieves(j->pool->catalog, j->pool->sight, m->id))
-		advise(&f, ADVICE_BALANCE);
-	/* Half as much again, in MiB.  The metadata begins with a hundredth of the thin pool. */
-	advise(&f, metadata ? ADVICE_EXTEND_METADATA : ADVICE_EXTEND_DATA,
-	       .amount = max_t(u64, (m->space.bytes >> 20) / (metadata ? 200 : 2), 4));
-	judge_emit(j, &f);
-}
-
 static void judge_thin_pool(struct judge *j, const struct pool_machine *m)
 {
 	if (m->space.trouble == THIN_BROKEN)
@@ -128,8 +105,7 @@ static void judge_thin_pool(struct judge *j, const struct pool_machine *m)
 	else if (m->space.trouble == THIN_CROWDED)
 		emit(j, m->id, RAFTBLK_CAUSE_THIN_POOL_FULL, CONDITION_VG_FULL,
 		     ADVICE_FEWER_VOLUMES);
-	judge_filling(j, m, true);
-	judge_filling(j, m, false);
+	judge_room(j, m);
 }
 
 void judge_machine(struct judge *j, const struct sight_machine *m)

@@ -2,6 +2,7 @@
 /* The finding about a pool's volume, from what the catalog and the root say of its copies. */
 #include "choose.h"
 #include "judge_internal.h"
+#include "room.h"
 
 #define STATE(name)	(1U << PLACE_##name)
 #define RUNNING		(STATE(GOOD) | STATE(BEHIND) | STATE(LEADERLESS) | STATE(BAD))
@@ -87,10 +88,26 @@ static void advise_on_late(struct finding *f, const struct ids *late)
 	advise_if_any(f, ADVICE_AWAIT_TEND, here);
 }
 
+/* Have all copies that failed merely stopped in thin pools that are full? */
+static bool only_lacks_room(const struct finding *f, enum which which)
+{
+	struct ids stopped = find(f, which, STATE(STOPPED));
+
+	for (u32 i = 0; i < stopped.nr; i++) {
+		const struct pool_machine *m = catalog_machine(f->pool->catalog, stopped.id[i]);
+
+		if (!m || m->space.trouble || m->space.data < RESTART_PERCENT)
+			return false;
+	}
+	return stopped.nr && stopped.nr == find(f, which, FAILED).nr;
+}
+
 static void state_failed(struct finding *f, enum which which)
 {
 	state_if_any(f, CONDITION_COPY_AWAY, find(f, which, STATE(AWAY)));
 	state_if_any(f, CONDITION_COPY_STOPPED, find(f, which, STATE(STOPPED)));
+	if (only_lacks_room(f, which))
+		state(f, CONDITION_COPY_FULL);
 	state_if_any(f, CONDITION_COPY_REFUSED, find(f, which, STATE(REFUSED)));
 	state_if_any(f, CONDITION_COPY_LOST, find(f, which, STATE(LOST)));
 	state_if_any(f, CONDITION_COPY_BAD, find(f, which, STATE(BAD)));
@@ -100,7 +117,8 @@ static void state_failed(struct finding *f, enum which which)
 static void advise_repair(struct finding *f, enum which which)
 {
 	advise_if_any(f, ADVICE_START, find(f, which, STATE(AWAY)));
-	advise_if_any(f, ADVICE_CHECK_DISK, find(f, which, FAILED & ~STATE(BAD)));
+	advise_if_any(f, only_lacks_room(f, which) ? ADVICE_MAKE_ROOM : ADVICE_CHECK_DISK,
+		      find(f, which, FAILED & ~STATE(BAD)));
 	advise_if_any(f, ADVICE_ASK_MACHINE, find(f, which, STATE(BAD)));
 }
 
@@ -153,6 +171,8 @@ static void judge_no_majority(struct finding *f)
 	state(f, find(f, VOTERS, ~0U).nr > 1 ? CONDITION_NO_MAJORITY : CONDITION_NO_COPY);
 	state_failed(f, VOTERS);
 	advise_repair(f, VOTERS);
+	if (only_lacks_room(f, VOTERS))
+		return;
 	if (left.nr) {
 		advise(f, ADVICE_RESCUE, .on = left);
 	} else {

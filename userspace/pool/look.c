@@ -184,6 +184,7 @@ static void look_at_copies(struct pool *p)
 		p->thin->read_at = 0;
 	s->knows_copies = !thin_refresh(p->thin, p->uuid, p->root->path);
 	s->space = p->thin->space;
+	s->usage = p->thin->usage;
 	s->sector_size = s->sector_size ?: device_sector_size(p->root->path);
 	for (u32 i = 0; i < p->thin->nr; i++)
 		look_at_copy(p, p->thin->lv[i].uuid);

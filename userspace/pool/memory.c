@@ -188,6 +188,11 @@ bool memory_has_refused(const struct memory *m, const u8 *uuid, u64 now)
 	return r && r->refused && now < m->failing_until;
 }
 
+void memory_note_snapshot(struct memory *m, bool failed, u64 now)
+{
+	m->snapshot_failed_until = failed ? now + FAILING_MS : 0;
+}
+
 void memory_set_unusable(struct memory *m, const u8 *uuid, bool unusable, u64 now)
 {
 	recall_of(m, uuid, now)->unusable = unusable;

@@ -37,6 +37,7 @@ struct recall {
  * struct memory - of one tend
  * @storm_at: when it last seemed that the network had failed, not machines; 0: never
  * @failing_until: until then this machine asks for no new copies
+ * @snapshot_failed_until: until then it reports that LVM has refused its last snapshot
  * @error, @error_at: its last failure
  * @error_is_start, @error_copy: that failure was the start of the copy of this volume
  * @moment, @moment_at: the last attempt at a snapshot, and when this tend first saw it
@@ -44,6 +45,7 @@ struct recall {
 struct memory {
 	u64 storm_at;
 	u64 failing_until;
+	u64 snapshot_failed_until;
 	char error[POOL_ERROR];
 	u64 error_at;
 	bool error_is_start;
@@ -78,6 +80,8 @@ bool memory_has_refused(const struct memory *m, const u8 *uuid, u64 now);
  * @listed: the volume has a record.  Otherwise @error does not replace that of another copy.
  */
 void memory_fail_start(struct memory *m, const char *error, const u8 *uuid, bool listed, u64 now);
+
+void memory_note_snapshot(struct memory *m, bool failed, u64 now);
 
 void memory_set_unusable(struct memory *m, const u8 *uuid, bool unusable, u64 now);
 bool memory_is_unusable(const struct memory *m, const u8 *uuid);

@@ -83,9 +83,20 @@ int order_create(struct catalog *c, const struct sight *s, const struct pool_vol
 
 /* ---- from a snapshot ---- */
 
-static bool may_clone(const struct catalog *c, const struct sight *s, const struct taker *t)
+static bool may_clone(const struct catalog *c, const struct sight *s,
+		      const struct pool_snapshot *snap, const struct taker *t)
 {
-	return t->take == TAKE_HAS && !snapshot_unfit(s, c, t->machine);
+	return t->take == TAKE_HAS && !clone_unfit(s, c, t->machine, snap->log_bytes);
+}
+
+/* A new volume goes into a thin pool that is nearly full only if no other one has the snapshot. */
+static bool is_spared(const struct catalog *c, const struct sight *s,
+		      const struct pool_snapshot *snap, u32 machine)
+{
+	snapshot_for_each_taker(t, snap)
+		if (may_clone(c, s, snap, t) && !snapshot_unfit(s, c, t->machine))
+			return snapshot_unfit(s, c, machine) == UNFIT_FULL;
+	return false;
 }
 
 u32 snapshot_cloners(const struct catalog *c, const struct sight *s,
@@ -94,7 +105,7 @@ u32 snapshot_cloners(const struct catalog *c, const struct sight *s,
 	u32 nr = 0;
 
 	snapshot_for_each_taker(t, snap)
-		nr += may_clone(c, s, t);
+		nr += may_clone(c, s, snap, t);
 	return nr;
 }
 
@@ -119,7 +130,9 @@ static u32 choose_cloner(const struct catalog *c, const struct sight *s,
 	snapshot_for_each_taker(t, snap) {
 		u32 rank = 2 * keeps_copy(c, s, v, t->machine) + (t->machine == preferred);
 
-		if (!may_clone(c, s, t) || volume_place(v, t->machine))
+		if (!may_clone(c, s, snap, t) || volume_place(v, t->machine))
+			continue;
+		if (!volume_is_rollback(v) && is_spared(c, s, snap, t->machine))
 			continue;
 		if (catalog_is_drained(c, t->machine)) {
 			drained = drained ?: t->machine;

@@ -52,13 +52,38 @@ static void add_hosts(char *text, const struct pool *pool, const struct ids *ids
 	}
 }
 
-/* The catalog does not have the names of other machines' volume groups. */
+static const struct thin_usage *usage(const struct finding *f)
+{
+	static const struct pool_machine unknown;
+
+	return &(catalog_machine(f->pool->catalog, f->machine) ?: &unknown)->profile.usage;
+}
+
+/* "2 snapshots, 1 backup snapshot and 1 found volume" */
+static void add_holders(char *text, const struct thin_usage *u, u32 snapshots)
+{
+	static const char *const kinds[] = { "snapshot", "backup snapshot", "found volume" };
+	const u32 nr[] = { snapshots, u->backups.nr, u->found.nr };
+	u32 left = !!nr[0] + !!nr[1] + !!nr[2];
+
+	for (u32 i = 0; i < ARRAY_SIZE(nr); i++) {
+		if (!nr[i])
+			continue;
+		add(text, "%u %s%s", nr[i], kinds[i], nr[i] == 1 ? "" : "s");
+		if (--left)
+			add(text, left == 1 ? " and " : ", ");
+	}
+}
+
+/* A machine of release 0.3 does not report the name of its volume group. */
 static void add_lvm_name(char *text, const struct finding *f, bool of_group)
 {
 	char group[LVM_NAME] = "VG", lv[LVM_NAME];
 	const char *own = f->pool->thin->name, *slash = strchr(own, '/');
 
 	lvm_make_name(lv, f->pool->name, "thin");
+	if (usage(f)->vg[0])
+		strcpy(group, usage(f)->vg);
 	if (f->machine == f->pool->self && slash) {
 		snprintf(group, sizeof(group), "%.*s", (int)(slash - own), own);
 		snprintf(lv, sizeof(lv), "%s", slash + 1);
@@ -95,6 +120,12 @@ static void add_field(char *text, char *field, const struct finding *f, const st
 		add(text, "%s", f->name);
 	else if (!strcmp(name, "vg") || !strcmp(name, "thin"))
 		add_lvm_name(text, f, !strcmp(name, "vg"));
+	else if (!strcmp(name, "backup"))
+		add(text, "%s", usage(f)->backups.first);
+	else if (!strcmp(name, "found"))
+		add(text, "%s", usage(f)->found.first);
+	else if (!strcmp(name, "holders"))
+		add_holders(text, usage(f), c->count);
 	else if (!strcmp(name, "error"))
 		add(text, "%s", catalog_machine(f->pool->catalog, f->machine)->error);
 	else if (!strcmp(name, "why"))

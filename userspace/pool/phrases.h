@@ -9,6 +9,8 @@
  *	{amount} {time} {size} {errno}	its amount: as it is, in ms, in bytes, or as an error
  *	{pool} {volume}			names
  *	{vg} {thin} {error}		the machine's volume group, thin pool and last error
+ *	{backup} {found}		the name of one such logical volume there
+ *	{holders}			{count} snapshots, and how many of those two kinds
  *	{why} {next}			what view/health.c says of a group that is up here
  */
 #ifndef RAFTBLK_TOOL_PHRASES_H
@@ -47,6 +49,15 @@
 	X(METADATA_FILLS, "the metadata of the thin pool of {hosts} is {amount} % full") \
 	X(NEAR_LIMIT, ", and from {amount} % it gets no new copies") \
 	X(OVER_LIMIT, ", so it gets no new copies, and at 100 % its copies stop") \
+	X(LVM_LIMIT, "LVM there makes no volume or snapshot from {amount} %") \
+	X(LVM_THRESHOLD, "LVM there makes no volume or snapshot, because its " \
+	  "thin_pool_autoextend_threshold is {amount}") \
+	X(COPIES_TAKE, "volumes take {amount} %") \
+	X(FOREIGN_TAKE, ", {count} logical volume{|s} of others {amount} %") \
+	X(SNAPSHOTS_TAKE, ", and {amount} % is held by {holders}") \
+	X(NO_THIN_TOOLS, "{hosts} makes no volume or snapshot, because it lacks 'thin_check'") \
+	X(MAKES_NO_COPY, "{hosts} makes no volume or snapshot for now, because of an error") \
+	X(SNAPSHOT_FAILED, "{hosts} has failed to make its last snapshot") \
 	X(THIN_BROKEN, "the thin pool of {hosts} has failed, or is read-only") \
 	X(THIN_MISSING, "{hosts} has no thin pool that is active") \
 	X(THIN_UNKNOWN, "LVM on {hosts} does not answer, or has no thin pool that is active") \
@@ -69,6 +80,7 @@
 	/* its copies */ \
 	X(COPY_AWAY, "the copy on {each} is away") \
 	X(COPY_STOPPED, "the copy on {each} has stopped") \
+	X(COPY_FULL, ", because its thin pool is full") \
 	X(COPY_REFUSED, "the copy on {each} could not be made") \
 	X(COPY_LOST, "the copy on {each} is lost") \
 	X(COPY_BAD, "the copy on {each} does not work") \
@@ -114,10 +126,18 @@
 	X(READ_JOURNAL, "see 'journalctl -u raftblk-tend@{pool}' there") \
 	/* thin pools */ \
 	X(BALANCE, "'raftblk balance {pool}' moves copies to machines that have room") \
-	X(EXTEND_DATA, "run 'lvextend --size +{amount}M {vg}/{thin}' on {hosts}, after 'vgextend' " \
-	  "if the volume group has no room; 'fstrim' in the volumes may free space too") \
-	X(EXTEND_METADATA, "run 'lvextend --poolmetadatasize +{amount}M {vg}/{thin}' on {hosts}, " \
-	  "after 'vgextend' if the volume group has no room") \
+	X(EXTEND_DATA, "run 'lvextend --size +{amount}M {vg}/{thin}' on {hosts}") \
+	X(EXTEND_METADATA, "run 'lvextend --poolmetadatasize +{amount}M {vg}/{thin}' on {hosts}") \
+	X(ADD_DISK_IF_NEEDED, ", after 'vgextend' if the volume group has no room") \
+	X(ADD_DISK_FIRST, ", but first 'vgextend {vg} DISK', because too little is free") \
+	X(ADD_DISK_FOR_MORE, " (much more needs 'vgextend {vg} DISK')") \
+	X(DELETE_SNAPSHOTS, "delete snapshots, which 'raftblk snapshot list {pool}' shows") \
+	X(REMOVE_BACKUP, "if no backup runs on {hosts}, run 'lvremove {vg}/{backup}' there") \
+	X(REMOVE_FOUND, "if nobody needs the found data, run 'lvremove {vg}/{found}' on {hosts}") \
+	X(LIST_THIN, "'lvs {vg}' on {hosts} shows the logical volumes of others") \
+	X(TRIM, "'fstrim' in the volumes may free space too") \
+	X(DELETE_VOLUMES, "delete volumes that nobody needs") \
+	X(INSTALL_THIN_TOOLS, "install the package thin-provisioning-tools on {hosts}") \
 	/* As in pool.md.  On Debian 12, neither the repair nor LVM's check clears needs_check. */ \
 	X(REPAIR_THIN, "'lvs' and dmesg on {hosts} say why; there, run 'raftblk down {pool} " \
 	  "--force', 'lvchange -an --select \"pool_lv={thin} || lv_name={thin}\" {vg}', " \
@@ -134,6 +154,7 @@
 	X(AWAIT_REPLACEMENT, "the pool replaces a copy that has not worked for {time}") \
 	X(AWAIT_REBUILD, "once the disk works, the pool restarts or rebuilds the copy on {each} " \
 	  "by itself") \
+	X(MAKE_ROOM, "make room in the thin pool of {hosts}, and the copy starts by itself") \
 	X(ASK_COPY, "'raftblk status {pool}/{volume}' on {any} says more") \
 	X(RESCUE, "if the other copies are gone for good, run 'raftblk rescue {pool}/{volume}' " \
 	  "on {any}") \

@@ -262,11 +262,33 @@ bool record_encode(const struct record *r, const u8 *pool, void *bytes)
 
 /* ---- profiles ---- */
 
+static void code_leftovers(struct codec *c, struct leftovers *l)
+{
+	code_le32(c, &l->nr);
+	code_text(c, l->first, sizeof(l->first));
+}
+
+static void code_usage(struct codec *c, struct thin_usage *u)
+{
+	code_text(c, u->vg, POOL_VG);
+	code_le64(c, &u->growth);
+	code_u8(c, &u->data_limit, 100);
+	code_u8(c, &u->metadata_limit, 100);
+	code_u8(c, &u->lacks_tools, true);
+	code_u8(c, &u->copies, 100);
+	code_u8(c, &u->foreign, 100);
+	code_le32(c, &u->nr_foreign);
+	code_leftovers(c, &u->backups);
+	code_leftovers(c, &u->found);
+}
+
 /* New fields go to the end. */
 static void code_profile(struct codec *c, struct machine_profile *p)
 {
 	code_le32(c, &p->sector_size);
 	code_text(c, p->host, POOL_HOST);
+	code_usage(c, &p->usage);
+	code_u8(c, &p->snapshot_failed, true);
 }
 
 /* Copy @slot to @d.  Return its machine, or NULL if the slot is blank, damaged or left over. */

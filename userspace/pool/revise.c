@@ -27,6 +27,8 @@ static void note_machine(struct catalog *c, const struct sight *s, const struct 
 	strcpy(own->error, m->error);
 	own->profile.sector_size = s->sector_size;
 	strcpy(own->profile.host, s->host);
+	own->profile.usage = s->usage;
+	own->profile.snapshot_failed = s->now < m->snapshot_failed_until;
 }
 
 static enum own own_state(const struct sight_copy *copy)

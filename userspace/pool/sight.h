@@ -123,6 +123,7 @@ struct sight {
 	bool catalog_is_damaged;
 	bool knows_copies;
 	struct thin_space space;
+	struct thin_usage usage;
 	u32 nr_copies;
 	struct sight_copy copy[SIGHT_COPIES];
 	u32 nr_devices;

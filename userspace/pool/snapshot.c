@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "room.h"
 #include "snapshot.h"
 
 /* ---- looking ---- */
@@ -83,13 +84,66 @@ const struct pool_snapshot *snapshot_only_on(const struct catalog *c, const stru
 	return NULL;
 }
 
+static bool in_series(const struct pool_snapshot *snap, const struct pool_snapshot *of)
+{
+	return snap->state == SNAPSHOT_GOOD && belongs_to(snap, of->volume) && snap->series &&
+	       snap->series == of->series && !strncmp(snap->name, of->name, of->series);
+}
+
+/* The command of a snapshot after @newest may still give that up, so it does not count. */
+static u32 count_newer(const struct catalog *c, const struct pool_snapshot *than,
+		       const struct pool_snapshot *newest)
+{
+	u32 nr = 0;
+
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		nr += in_series(&r->snapshot, newest) && r->snapshot.serial > than->serial &&
+		      r->snapshot.serial <= newest->serial;
+	return nr;
+}
+
 /* ---- taking one ---- */
 
+/* LVM is left to apply its own limit, because a machine that fails here holds nobody up. */
 enum unfit snapshot_unfit(const struct sight *s, const struct catalog *c, u32 machine)
 {
 	enum unfit why = machine_unfit(s, c, machine, 0);
 
-	return why == UNFIT_DRAINED ? space_unfit(&catalog_machine(c, machine)->space, 0) : why;
+	if (why == UNFIT_DRAINED || why == UNFIT_FULL)
+		return space_unfit(&catalog_machine(c, machine)->space, 0);
+	return why;
+}
+
+enum unfit clone_unfit(const struct sight *s, const struct catalog *c, u32 machine, u64 log_bytes)
+{
+	const struct pool_machine *m = catalog_machine(c, machine);
+	enum unfit why = snapshot_unfit(s, c, machine);
+
+	if (why == UNFIT_FULL && room_for_log(m, log_bytes))
+		why = FIT;
+	return why ?: room_lvm_refuses(m) ? UNFIT_FULL : FIT;
+}
+
+/* Will @machine free an older snapshot of the series, once @next is good? */
+static bool frees_older(const struct catalog *c, const struct pool_snapshot *next, u32 keep,
+			u32 machine)
+{
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		if (in_series(&r->snapshot, next) && snapshot_taker(&r->snapshot, machine) &&
+		    count_newer(c, &r->snapshot, next) + 1 >= keep)
+			return true;
+	return false;
+}
+
+/* A thin pool that is nearly full takes a snapshot only in exchange for something else. */
+static bool may_take(const struct catalog *c, const struct sight *s, u32 machine,
+		     const struct pool_snapshot *snap, struct snapshot_purpose purpose)
+{
+	if (!snapshot_unfit(s, c, machine))
+		return true;
+	if (clone_unfit(s, c, machine, snap->log_bytes))
+		return false;
+	return purpose.rollback || frees_older(c, snap, purpose.keep, machine);
 }
 
 static u64 next_serial(const struct catalog *c)
@@ -111,7 +165,8 @@ static void describe(struct pool_snapshot *snap, const struct pool_volume *v)
 	snap->large = v->large;
 }
 
-int order_snapshot(struct catalog *c, const struct sight *s, const struct pool_snapshot *wish)
+int order_snapshot(struct catalog *c, const struct sight *s, const struct pool_snapshot *wish,
+		   struct snapshot_purpose purpose)
 {
 	const struct pool_volume *v = catalog_named(c, wish->volume);
 	const struct pool_snapshot *other = snapshot_under_way(c);
@@ -133,7 +188,7 @@ int order_snapshot(struct catalog *c, const struct sight *s, const struct pool_s
 	snap.serial = next_serial(c);
 	snap.nr_takers = 0;
 	volume_for_each_place(p, v)
-		if (p->seen == SEEN_GOOD && !snapshot_unfit(s, c, p->machine))
+		if (p->seen == SEEN_GOOD && may_take(c, s, p->machine, &snap, purpose))
 			snap.taker[snap.nr_takers++] = (struct taker){ p->machine, TAKE_ASKED };
 	r = snap.nr_takers ? catalog_add(c, RECORD_SNAPSHOT) : NULL;
 	if (!r)
@@ -202,27 +257,11 @@ int order_snapshot_delete(struct catalog *c, const u8 *uuid)
 	return 0;
 }
 
-static bool in_series(const struct pool_snapshot *snap, const struct pool_snapshot *of)
-{
-	return snap->state == SNAPSHOT_GOOD && belongs_to(snap, of->volume) && snap->series &&
-	       snap->series == of->series && !strncmp(snap->name, of->name, of->series);
-}
-
-/* The command of a later snapshot may still give that up, so it does not count. */
 void order_snapshot_prune(struct catalog *c, const struct pool_snapshot *newest, u32 keep)
 {
-	catalog_for_each(r, c, RECORD_SNAPSHOT) {
-		u32 newer = 0;
-
-		if (!in_series(&r->snapshot, newest))
-			continue;
-		catalog_for_each(other, c, RECORD_SNAPSHOT)
-			newer += in_series(&other->snapshot, newest) &&
-				 other->snapshot.serial > r->snapshot.serial &&
-				 other->snapshot.serial <= newest->serial;
-		if (newer >= keep)
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		if (in_series(&r->snapshot, newest) && count_newer(c, &r->snapshot, newest) >= keep)
 			order_snapshot_delete(c, r->snapshot.uuid);
-	}
 }
 
 /* ---- what tend says ---- */

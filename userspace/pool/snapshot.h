@@ -29,13 +29,27 @@ u32 snapshot_count(const struct pool_snapshot *snap, enum take take);
 /* Why @machine takes no snapshots.  One that is drained still does. */
 enum unfit snapshot_unfit(const struct sight *s, const struct catalog *c, u32 machine);
 
+/* Why @machine makes no copy from a snapshot.  That needs room only for its log. */
+enum unfit clone_unfit(const struct sight *s, const struct catalog *c, u32 machine, u64 log_bytes);
+
+/**
+ * struct snapshot_purpose - what the command frees after the snapshot
+ * @keep: all but so many of its series; 0 without a series
+ * @rollback: the volume, whose blocks pass to the snapshot
+ */
+struct snapshot_purpose {
+	u32 keep;
+	bool rollback;
+};
+
 /*
  * Ask the machines for a snapshot.  @wish has volume, name, series, uuid, moment and time.
  * -EBUSY: another attempt is under way; -EEXIST: the name is taken; -ENOENT: there is no such
  * volume; -EAGAIN: it is not ready; -EHOSTDOWN: no machine can take it;
  * -ENOSPC: the catalog is full
  */
-int order_snapshot(struct catalog *c, const struct sight *s, const struct pool_snapshot *wish);
+int order_snapshot(struct catalog *c, const struct sight *s, const struct pool_snapshot *wish,
+		   struct snapshot_purpose purpose);
 
 /* The pause is about to begin, so the machines that are not ready are left out. */
 void order_snapshot_close(struct catalog *c, const u8 *uuid);

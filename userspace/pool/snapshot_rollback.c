@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "../cluster/member.h"
+#include "../disk/etc.h"
 #include "../disk/scan.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
@@ -118,7 +119,8 @@ static int keep_old(struct return_to *r)
 	for (u32 i = 0; !ret && i < r->old.nr_users; i++)
 		ret = fence_user(r, i);
 	strcpy(before.volume, r->old.name);
-	ret = ret ?: snapshots_take(r->p, &before, 1);
+	ret = ret ?: snapshots_take(r->p, &before, 1,
+				    (struct snapshot_purpose){ .rollback = true });
 	memcpy(r->order.before, before.uuid, sizeof(before.uuid));
 	r->order.fenced = r->old.user;
 	r->order.nr_fenced = r->old.nr_users;
@@ -167,31 +169,39 @@ static int replace(struct return_to *r)
 	return ret;
 }
 
-/* Has a machine that answers still the old device, or this one not the new device? */
-static bool lacks_device(const struct return_to *r, const struct pool_volume *v)
+/* Return a machine that answers and has the old device, or this one without the new one; or 0. */
+static u32 find_deviceless(const struct return_to *r, const struct pool_volume *v)
 {
-	const struct pool_volume *old = catalog_volume(r->p->catalog, r->old.uuid);
+	struct pool *p = r->p;
+	const struct pool_volume *old = catalog_volume(p->catalog, r->old.uuid);
 
 	for (u32 i = 0; old && i < old->nr_users; i++)
-		if (pool_hears(r->p, old->user[i]))
-			return true;
-	return volume_has_user(v, r->p->self) && !pool_look_at_volumes(r->p) &&
-	       !pool_device_up(r->p, v->uuid);
+		if (pool_hears(p, old->user[i]))
+			return old->user[i];
+	if (volume_has_user(v, p->self) && !pool_look_at_volumes(p) && !pool_device_up(p, v->uuid))
+		return p->self;
+	return 0;
 }
 
-static void await_devices(const struct return_to *r, const struct pool_volume *v)
+static int await_devices(const struct return_to *r, const struct pool_volume *v)
 {
 	u64 until = now_ms() + DEVICES_MS;
 	struct nl_volume *vol;
+	u32 late = 0;
 
-	while ((!pool_poll(r->p) || lacks_device(r, v)) && now_ms() < until)
-		;
-	if (now_ms() >= until)
-		fprintf(stderr, "Not all machines have the new device yet; see 'raftblk status %s'.\n",
-			r->p->name);
+	while (!pool_poll(r->p) || (late = find_deviceless(r, v))) {
+		if (now_ms() < until)
+			continue;
+		fail(0, "%s/%s is rolled back. Not all machines have the new device yet; they get it by "
+		     "themselves when they can, see 'raftblk status %s'", r->p->name, v->name, r->p->name);
+		if (late)
+			pool_tell_trouble(r->p, late);
+		return EXIT_TIMEOUT;
+	}
 	vol = pool_device_up(r->p, v->uuid);
 	if (vol)
 		member_await_device(v->name, vol->minor);
+	return EXIT_OK;
 }
 
 static int await_new(const struct return_to *r, const struct pool_snapshot *snap)
@@ -208,7 +218,8 @@ static int await_new(const struct return_to *r, const struct pool_snapshot *snap
 		pooled_tell_missing(p, &v);
 		return EXIT_TIMEOUT;
 	}
-	await_devices(r, &v);
+	if (await_devices(r, &v))
+		return EXIT_TIMEOUT;
 	printf("volume '%s/%s' is rolled back to '%s'\n", p->name, v.name, snap->name);
 	if (v.nr_cloners < v.copies)
 		fprintf(stderr, "It has %u of its %u copies, and gets the rest as soon as it can.\n",
@@ -230,7 +241,8 @@ static int check_copies(const struct return_to *r, const struct pool_snapshot *s
 	     "can use it now. The others would have to be copied in full, if there is room. --force goes "
 	     "on all the same", p->name, snap->volume, nr, r->old.copies);
 	snapshot_for_each_taker(t, snap)
-		pool_tell_why(p, t->machine, snapshot_unfit(p->sight, p->catalog, t->machine));
+		pool_tell_why(p, t->machine,
+			      clone_unfit(p->sight, p->catalog, t->machine, snap->log_bytes));
 	return EXIT_ERROR;
 }
 
@@ -239,6 +251,9 @@ int snapshot_rollback(struct pool *p, const struct pool_snapshot *snap, bool for
 	struct return_to r = { .p = p };
 	int ret = pool_find_volume(p, snap->volume, &r.old) ?: check_copies(&r, snap, force);
 
+	/* The old device would go, and the new one needs its file. */
+	if (!ret && volume_has_user(&r.old, p->self))
+		ret = etc_check_writable();
 	if (ret)
 		return ret;
 	random_uuid(r.order.uuid);

@@ -35,6 +35,7 @@ struct attempt {
 	struct pool *p;
 	struct pool_snapshot *snap;
 	u32 nr;
+	struct snapshot_purpose purpose;
 	bool busy;
 	bool refused;
 	int presence;
@@ -113,7 +114,7 @@ static int enter_wishes(struct pool *p, void *arg)
 		/* An earlier try may have been given up and freed.  Its UUID must not come back. */
 		if (!catalog_snapshot(p->catalog, snap->uuid))
 			random_uuid(snap->uuid);
-		err = order_snapshot(p->catalog, p->sight, snap);
+		err = order_snapshot(p->catalog, p->sight, snap, at->purpose);
 		at->busy = err == -EBUSY || (err == -EEXIST && snap->series);
 		if (at->busy)
 			return EXIT_TIMEOUT;
@@ -325,9 +326,10 @@ static int refuse_after_attempts(const struct attempt *at)
 	return EXIT_ERROR;
 }
 
-int snapshots_take(struct pool *p, struct pool_snapshot *snap, u32 nr)
+int snapshots_take(struct pool *p, struct pool_snapshot *snap, u32 nr,
+		   struct snapshot_purpose purpose)
 {
-	struct attempt at = { .p = p, .snap = snap, .nr = nr };
+	struct attempt at = { .p = p, .snap = snap, .nr = nr, .purpose = purpose };
 	u32 attempts = 0;
 	sigset_t before;
 	int ret;

@@ -124,6 +124,8 @@ int take_snapshots(struct pool *p)
 	}
 	for (const struct pool_snapshot *snap = t.snap; snap < t.snap + t.nr; snap++)
 		pause_done(p->nl, POOLED_GROUP(p->name, snap->group), snap->moment, p->self);
+	if (t.nr)
+		memory_note_snapshot(p->memory, ret, now_ms());
 	if (ret) {
 		snprintf(fail_last, FAIL_LAST, "%s", label_error(t.snap, fail_last, t.error));
 		store_change(p, enter_failed, &t);

@@ -10,8 +10,12 @@
 #include "../lib/size.h"
 #include "../shard/lvm.h"
 #include "thin.h"
+#include "usage.h"
 
-#define FRESH_MS	29000	/* with many copies, to ask LVM takes long */
+/* With many copies, to ask LVM takes long.  The longer it takes, the longer its answer serves. */
+#define FRESH_MIN_MS	2000
+#define FRESH_MAX_MS	29000
+#define FRESH_FACTOR	50
 
 #define POOL_PERCENT	90		/* of the free space.  The rest is for emergencies */
 #define ROOT_BYTES	(16 * MIB)	/* it may be made afterwards */
@@ -97,14 +101,28 @@ static int take_listing(struct thin *t, const u8 *pool, const struct lvm_listing
 	return ret;
 }
 
+static bool has_tools(void)
+{
+	return !access("/usr/sbin/thin_check", X_OK) || !access("/sbin/thin_check", X_OK);
+}
+
+static void take_usage(struct thin *t, const struct lvm_listing *l)
+{
+	bool may_matter = max(t->space.data, t->space.metadata) >= LVM_THRESHOLD_MIN;
+
+	t->usage = usage_of(l, &t->thin_pool, may_matter ? lv_threshold(&t->thin_pool) : 100);
+	t->usage.lacks_tools = !has_tools();
+}
+
 int thin_refresh(struct thin *t, const u8 *pool, const char *root)
 {
 	struct lvm_listing l __listing = { 0 };
 	struct vg vg;
+	u64 begin = now_ms();
 	char uuid[37];
 	int ret;
 
-	if (t->read_at && now_ms() < t->read_at + FRESH_MS)
+	if (t->read_at && begin < t->read_at + t->fresh_ms)
 		return EXIT_OK;
 	ret = lvm_group_of(root, &vg) ? lvm_list(&l, &vg) : EXIT_OK;
 	ret = take_listing(t, pool, &l) ?: ret;
@@ -112,8 +130,11 @@ int thin_refresh(struct thin *t, const u8 *pool, const char *root)
 	if (!ret && !t->vg.name[0])
 		ret = fail(EXIT_ERROR, "LVM does not list the root of the pool; see 'lvs @" LVM_TAG_VOLUME
 			   "%s' and 'pvs'", format_uuid(pool, uuid));
+	if (!ret && t->name[0])
+		take_usage(t, &l);
 	if (!ret)
 		t->read_at = now_ms();
+	t->fresh_ms = min_t(u64, FRESH_MIN_MS + FRESH_FACTOR * (now_ms() - begin), FRESH_MAX_MS);
 	return ret;
 }
 
@@ -150,7 +171,7 @@ const struct lv *thin_find_snapshot(const struct thin *t, const u8 *uuid)
 
 static int check_tools(void)
 {
-	return !access("/usr/sbin/thin_check", X_OK) || !access("/sbin/thin_check", X_OK) ? EXIT_OK :
+	return has_tools() ? EXIT_OK :
 	       fail(EXIT_ERROR, "a pool keeps its copies on thin volumes, which LVM cannot check or "
 		    "repair without the program 'thin_check'; install the package thin-provisioning-tools");
 }
@@ -307,8 +328,10 @@ static void forget(struct thin *t, const struct lv *lv)
 
 int thin_remove(struct thin *t, const struct lv *lv)
 {
-	int ret = changed(t, lv_remove(LVS(lv)));
+	int ret = lv_remove(LVS(lv));
 
+	/* Report the room together with the removal, because the next command may need it. */
+	t->read_at = 0;
 	if (!ret)
 		forget(t, lv);
 	return ret;

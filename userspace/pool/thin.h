@@ -18,6 +18,7 @@
  * @vg: the volume group of the root
  * @thin_pool, @name: the thin pool and its VG/NAME; "" if there is none
  * @read_at: when LVM said all this; 0: it has to be asked again
+ * @fresh_ms: for how long that answer serves
  * @suspicion: it holds for all that is in the thin pool, tagged or not
  * @old_metadata: what a repair has left, unless that is noted; else its path is ""
  * @lv, @snapshot: the copies; the snapshots and drafts
@@ -28,7 +29,9 @@ struct thin {
 	struct lv thin_pool;
 	char name[LVM_PATH];
 	u64 read_at;
+	u64 fresh_ms;
 	struct thin_space space;
+	struct thin_usage usage;
 	enum suspicion suspicion;
 	struct lv old_metadata;
 	u32 nr;

@@ -212,6 +212,8 @@ int pooled_create(struct pool *p, const struct pool_volume *v, const struct plac
 
 		if (!ret && wait)
 			ret = await_or_give_up(p, &c.v);
+		if (!ret && (!wait || c.v.state == VOLUME_READY))
+			pooled_warn_of_size(p, c.v.uuid);
 		if (ret || !wait)
 			return ret;
 		if (c.v.state == VOLUME_READY || attempt == ATTEMPTS || !has_other_machines(p, &c))

@@ -76,6 +76,11 @@ static int await_size(struct pool *p, struct pool_volume *v, u64 size)
 
 int pooled_resize(struct pool *p, struct pool_volume *v, u64 size)
 {
+	int ret;
+
 	v->wanted_size = size;
-	return pooled_check_size(size) ?: store_change(p, enter_size, v) ?: await_size(p, v, size);
+	ret = pooled_check_size(size) ?: store_change(p, enter_size, v) ?: await_size(p, v, size);
+	if (!ret)
+		pooled_warn_of_size(p, v->uuid);
+	return ret;
 }

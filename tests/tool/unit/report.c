@@ -271,6 +271,38 @@ static void test_thin(void)
 	     "n2 has lately reported: lvcreate has failed");
 }
 
+static void test_full(void)
+{
+	begin(3);
+	machine(2)->space.data = 86;
+	machine(2)->profile.usage = (struct thin_usage){
+		.vg = "ssd", .growth = 5 * GIB, .copies = 40, .found = { 2, "found-0123abcd" },
+	};
+	says("what takes the room", "tank DEGRADED: ", "volumes take 40 %, and 46 % is held by 2 found",
+	     "'lvextend --size +5120M ssd/tank-thin' on n2", "'lvremove ssd/found-0123abcd' on n2",
+	     "fstrim", "!snapshot");
+	machine(2)->profile.usage.growth = GIB;
+	says("too little is free", "tank DEGRADED: ", "but first 'vgextend ssd DISK'");
+	machine(2)->space.data = machine(3)->space.data = 100;
+	db->place[1].own = db->place[2].own = OWN_BROKEN;
+	says("most copies are full", "tank STOPPED: ", "because its thin pool is full",
+	     "make room in the thin pool of n2 and n3", "!fstrim", "!rescue", "!check the disk");
+}
+
+static void test_refusing(void)
+{
+	begin(3);
+	machine(2)->space.data = machine(2)->profile.usage.data_limit = 60;
+	says("LVM has a threshold", "tank DEGRADED: ", "thin_pool_autoextend_threshold is 60");
+	begin(3);
+	machine(2)->profile.snapshot_failed = true;
+	says("a snapshot has failed", "tank DEGRADED: n2 has failed to make its last snapshot");
+	machine(2)->space.trouble = THIN_FAILING;
+	says("a copy has failed", "tank DEGRADED: n2 makes no volume");
+	machine(2)->profile.usage.lacks_tools = true;
+	says("thin_check is missing", "tank DEGRADED: ", "thin-provisioning-tools on n2");
+}
+
 static void test_stopped(void)
 {
 	begin(5);
@@ -391,6 +423,8 @@ void test_report(void)
 	test_moving();
 	test_in_place();
 	test_thin();
+	test_full();
+	test_refusing();
 	test_stopped();
 	test_unfinished();
 	test_here();

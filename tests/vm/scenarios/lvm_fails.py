@@ -35,6 +35,7 @@ def snapshot_is_refused(node):
     expect("LVM's reason is shown", bool(said.rc) and 'reached threshold' in said.err)
     expect('time is blamed', 'within 2 s' in said.err or 'writes went on' in said.err, False)
     expect('status has the reason', 'reached threshold' in status(node))
+    _pool.await_said(node.lab, node, 'has failed to make its last snapshot')
     node.run('rm /etc/lvm/lvm.conf')
 
 

@@ -54,7 +54,8 @@ def wrong(node, cases):
 
 
 def fill(lab, node):
-    mib = _pool.catalog(node)['machines'][0]['size'] * 85 // 100 >> 20
+    """Leave less room than the log of a clone needs."""
+    mib = _pool.catalog(node)['machines'][0]['size'] * 91 // 100 >> 20
     node.run('DM_DISABLE_UDEV=1 lvm lvcreate --name filler -V 1G --thinpool vg/tank-thin && '
              f'dd if=/dev/zero of=/dev/vg/filler bs=1M count={mib} oflag=direct', timeout=300)
     _pool.await_said(lab, node, 'so it gets no new copies')
