@@ -121,6 +121,18 @@ static void copy_is_replaced(struct node *copy, bool unheard)
 	node_wipe(copy);
 }
 
+/* The tool has fenced only the machine so far, and not its member. */
+static void fence_holds(struct node *copy)
+{
+	struct node *n = root_of(copy);
+
+	tool_fence(client_beside(copy), false);
+	disk_fails(copy);
+	AWAIT(n->fenced || !n->opens, "the right of a fenced machine");
+	tool_unfence(client_beside(copy));
+	sim_pass(4 * ELECTION);
+}
+
 static struct node *other_user(const struct node *n)
 {
 	struct node *m;
@@ -148,6 +160,8 @@ void move_try(struct node *n)
 		return;
 	if (what != 1 || chance(700))
 		user_insist(n);
+	if (!what && chance(200))
+		return fence_holds(copy);
 	user = n;
 	rival = what == 1 && n->opens && !writers_shared_since(group) ? other : NULL;
 	user_works(NULL);
