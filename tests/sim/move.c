@@ -149,6 +149,24 @@ static bool reads_here(const struct node *copy, u64 before)
 	       sim.count->reads_of_own_copy > before;
 }
 
+/* The copy that the device reads from stops.  Only a few reads may wait for it. */
+static void near_copy_fails(struct node *n, struct node *copy)
+{
+	u64 since;
+
+	writers_fail_disk(copy);
+	sim_pass(rnd(10 * ELECTION));
+	since = sim.now;
+	for (u32 i = 0; i < 30; i++) {
+		user_touch_all(n, RAFTBLK_REQ_READ);
+		user_await(n);
+	}
+	if (sim.now > since + 20 * ELECTION)
+		sim_fail("node %u: each read waits for a copy that has stopped", n->id);
+	node_power_cut(copy);
+	node_boot(copy);
+}
+
 void move_try(struct node *n)
 {
 	struct node *copy = front_of(n), *other = other_user(n);
@@ -178,4 +196,6 @@ void move_try(struct node *n)
 		user_await(rival);
 	if (n->fenced || (what != 1 && !n->opens))
 		sim_fail("node %u has lost its right with its copy", n->id);
+	if (!what && sim.set.copies >= 3 && chance(300))
+		near_copy_fails(n, copy);
 }

@@ -21,16 +21,16 @@ static void root_says(struct world *w, bool later)
 	world_run(w);
 }
 
-static void start_volume(void)
+static void start_copies(u32 nr)
 {
-	for (u32 id = 1; id <= 3; id++) {
-		world_make(id, 3);
+	for (u32 id = 1; id <= nr; id++) {
+		world_make(id, nr);
 		world[id].super.incompat = RAFTBLK_POOLED | RAFTBLK_POOLED_FEATURES;
-		world[id].super.copies = 3;
-		for (u32 i = 0; i < 3; i++)
+		world[id].super.copies = nr;
+		for (u32 i = 0; i < nr; i++)
 			world[id].ckpt[0].applied.config.member[i].machine = i + 1;
 	}
-	for (u32 id = 1; id <= 3; id++) {
+	for (u32 id = 1; id <= nr; id++) {
 		world_start(&world[id]);
 		root_says(&world[id], false);
 	}
@@ -69,7 +69,7 @@ REPLICA_TEST(pool_client_asks, "the client of a pool may ask only for its own lo
 		{ .kind = RAFTBLK_CHANGE_CLIENT, .client_op = RAFTBLK_CLIENT_ATTACH },
 	};
 
-	start_volume();
+	start_copies(3);
 	for (u32 i = 0; i < ARRAY_SIZE(others); i++)
 		check(client_asks(CLIENT(1), others[i]) == -EKEYREJECTED);
 	check(client_asks(0, FENCE(0)) == -EKEYREJECTED);
@@ -81,7 +81,7 @@ REPLICA_TEST(pool_client_asks, "the client of a pool may ask only for its own lo
 
 REPLICA_TEST(pool_fence_stays, "in a pool, a fence holds at a leader that has missed the removal")
 {
-	start_volume();
+	start_copies(3);
 	check(!fence(CLIENT(2)));
 	root_says(W1, true);
 	pass(500);
@@ -92,7 +92,7 @@ REPLICA_TEST(pool_fence_stays, "in a pool, a fence holds at a leader that has mi
 
 REPLICA_TEST(pool_fence_any, "a pool's volume fences a client that has left, or that is new to it")
 {
-	start_volume();
+	start_copies(3);
 	root_says(W1, true);
 	check(!fence(CLIENT(2)) && raftblk_user_is_banned(&W2->rep, CLIENT(2)));
 	check(!fence(CLIENT(3)) && raftblk_user_is_banned(&W2->rep, CLIENT(3)));
@@ -104,7 +104,7 @@ REPLICA_TEST(pool_machine_left, "a copy serves nobody once its machine has left 
 	struct raftblk_roster gone;
 	struct raftblk_req *req;
 
-	start_volume();
+	start_copies(3);
 	open_now(W1, &open);
 	pass(200);
 	check(is_writer(W1));
@@ -116,4 +116,38 @@ REPLICA_TEST(pool_machine_left, "a copy serves nobody once its machine has left 
 	world_run(W1);
 	ended(req, -EIO);
 	check(read_byte(W1, 0) == -1 && !W1->rep.ini.removed);
+}
+
+/* Return a write that waits when the only copy stops with @err. */
+static struct raftblk_req *only_copy_stops(int err)
+{
+	static struct raftblk_open open;
+	struct raftblk_req *req;
+
+	start_copies(1);
+	open_now(W1, &open);
+	pass(200);
+	raftblk_ini_set_io_timeout(&W1->rep.ini, now, 1000 * RAFTBLK_NSEC_PER_MSEC);
+	raftblk_replica_disk_fails(&W1->rep, now, err);
+	req = submit(W1, RAFTBLK_OP_WRITE, 0, 8, 1);
+	pass(2000);
+	return req;
+}
+
+REPLICA_TEST(pool_move_late, "a write times out while its device waits for a client")
+{
+	ended(only_copy_stops(-ENOSPC), -ETIMEDOUT);
+	check(raftblk_move_is_due(&W1->rep.ini));
+}
+
+REPLICA_TEST(pool_move_suspect, "a device ends with the only copy if that is suspect")
+{
+	ended(only_copy_stops(RAFTBLK_FAULT_SUSPECT), -EIO);
+	check(!raftblk_move_is_due(&W1->rep.ini));
+}
+
+REPLICA_TEST(pool_move_unclean, "a device ends with a copy that contradicts itself")
+{
+	ended(only_copy_stops(-EUCLEAN), -EIO);
+	check(!raftblk_move_is_due(&W1->rep.ini));
 }

@@ -161,6 +161,16 @@ static void view_follow(struct raftblk_client *c)
 	raftblk_roster_set(ini, &c->peers, 0, le64_to_cpu(c->view.shard_sectors));
 }
 
+static void near_find(struct raftblk_client *c)
+{
+	u32 i, machine = c->ini.id - RAFTBLK_MACHINE_IDS;
+
+	c->ini.read.near = 0;
+	for (i = 0; c->own_follows && i < c->config.nr; i++)
+		if (c->config.member[i].machine == machine && le16_to_cpu(c->view.good) & 1U << i)
+			c->ini.read.near = machine;
+}
+
 static void receive_view(struct raftblk_client *c, const struct raftblk_msg *m)
 {
 	const struct raftblk_disk_view *v = m->body;
@@ -173,7 +183,7 @@ static void receive_view(struct raftblk_client *c, const struct raftblk_msg *m)
 		return;
 	}
 	if (raftblk_ini_in_pool(&c->ini) && RAFTBLK_MACHINE_IDS + m->from == c->ini.id)
-		c->ini.read.near = m->view.follows ? m->from : 0;
+		c->own_follows = m->view.follows;
 	/* The device can be read although the link to the leader is cut. */
 	if (c->ini.borrows && m->view.follows && !leads) {
 		raftblk_ini_event(&c->ini, RAFTBLK_EVENT_LEADER, m->view.follows, m->term);
@@ -199,8 +209,10 @@ void raftblk_client_receive(struct raftblk_client *c, u64 now, struct raftblk_ms
 
 	raftblk_ini_wake(ini, now);
 	if (!ini->stopping && raftblk_config_find(&c->peers, m->from) >= 0) {
-		if (m->type == RAFTBLK_MSG_VIEW)
+		if (m->type == RAFTBLK_MSG_VIEW) {
 			receive_view(c, m);
+			near_find(c);
+		}
 		raftblk_ini_receive(ini, m);
 		/* A client has no log, so it does not learn the owner's token. */
 		if (m->type == RAFTBLK_MSG_PROGRESS && m->from == ini->forward.leader && !m->status)

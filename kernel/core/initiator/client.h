@@ -19,6 +19,7 @@
  * @quorum_reads, @rate_min, @rate_max: a client takes and shows these settings, to no effect
  * @stored: the settings that the configuration had last
  * @awaits_device: see raftblk_client_await_device()
+ * @own_follows: in a pool: the last view of this machine's copy has said that it can read
  * @incoming: work space
  */
 struct raftblk_client {
@@ -42,6 +43,7 @@ struct raftblk_client {
 		bool quorum_reads;
 	} stored;
 	bool awaits_device;
+	bool own_follows;
 	struct raftblk_config incoming;
 };
 

@@ -285,8 +285,7 @@ static bool submit_poll(struct raftblk_initiator *ini, const struct raftblk_rout
 static bool get_poll(struct raftblk_initiator *ini, const struct raftblk_route *route, u32 ready,
 		     struct raftblk_msg *m)
 {
-	int near = ini->read.near ? raftblk_config_find(ini->config, ini->read.near) : -1;
-	int slot = raftblk_helper_slot(ini);
+	int near, slot = raftblk_helper_slot(ini);
 	struct raftblk_req *req;
 
 	if (slot < 0)
@@ -294,8 +293,8 @@ static bool get_poll(struct raftblk_initiator *ini, const struct raftblk_route *
 	req = slot >= 0 && ready & (1U << slot) ? raftblk_get_next(ini) : NULL;
 	if (!req)
 		return false;
-	/* If this machine's copy does not answer, the leader gets the next attempt. */
-	if (req->asks == 1 && near >= 0 && ready & (1U << near))
+	near = raftblk_near_slot(ini, req);
+	if (near >= 0 && ready & (1U << near))
 		slot = near;
 	msg_begin(ini, route, m, RAFTBLK_MSG_GET, slot);
 	m->ctx = req->round;

@@ -226,8 +226,10 @@ void raftblk_ini_sees(struct raftblk_initiator *ini, u64 now, bool all);
 bool raftblk_ini_is_stalled(const struct raftblk_initiator *ini);
 /* Set params.io_timeout_ns.  For requests that wait already, the time counts from @now. */
 void raftblk_ini_set_io_timeout(struct raftblk_initiator *ini, u64 now, u64 timeout_ns);
-/* Before a member's first action: its device had moved in an earlier life, with this move.token. */
+/* Before a member's first action: its device had moved in an earlier life, with this token. */
 void raftblk_move_recall(struct raftblk_initiator *ini, u64 token);
+/* In each round of a client that has inherited a device: are reads @left at the member's disk? */
+void raftblk_move_reads_left(struct raftblk_initiator *ini, u64 now, bool left);
 /* Set params.look_ns. */
 void raftblk_ini_set_look(struct raftblk_initiator *ini, u64 look_ns);
 /* Has a leader answered the wishes of this machine lately? */

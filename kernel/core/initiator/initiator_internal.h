@@ -49,6 +49,8 @@ bool raftblk_move_heeds(const struct raftblk_initiator *ini, const struct raftbl
 void raftblk_gets_again(struct raftblk_initiator *ini);
 /* Return a read for which a GET is due, or NULL. */
 struct raftblk_req *raftblk_get_next(struct raftblk_initiator *ini);
+/* Return the place of this machine's copy if it is to get that GET, or -1. */
+int raftblk_near_slot(struct raftblk_initiator *ini, const struct raftblk_req *req);
 void raftblk_receive_got(struct raftblk_initiator *ini, struct raftblk_msg *m);
 
 #endif /* RAFTBLK_INITIATOR_INTERNAL_H */

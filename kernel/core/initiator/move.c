@@ -58,6 +58,7 @@ void raftblk_ini_move(struct raftblk_initiator *to, struct raftblk_initiator *fr
 	raftblk_owner_move(to, from);
 	raftblk_stream_move(to, from);
 	raftblk_forward_again(to);
+	to->move.at = to->now;
 	from->move.done = true;
 	from->move.token = from->stream.row.token;
 	/* The member has failed requests since it asked for the move. */
@@ -66,6 +67,15 @@ void raftblk_ini_move(struct raftblk_initiator *to, struct raftblk_initiator *fr
 }
 
 /* ---- the client ---- */
+
+/* A program whose read hangs can never close the device.  Its member let others open, too. */
+void raftblk_move_reads_left(struct raftblk_initiator *ini, u64 now, bool left)
+{
+	bool hangs = left && now > ini->move.at + 2 * ini->params.election_ns;
+
+	if (hangs != ini->owner.yields)
+		raftblk_ini_yield(ini, now, hangs);
+}
 
 /*
  * Does a PROGRESS with @row answer the present wish?  The answer to an earlier one would look like

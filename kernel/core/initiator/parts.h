@@ -105,11 +105,13 @@ struct raftblk_stream {
  *	and requests wait instead of failing
  * @done: the client has the device
  * @token: the right that the client has taken along, perhaps in an earlier life of this member
+ * @at: client: when it got the device
  */
 struct raftblk_move {
 	bool wanted;
 	bool done;
 	u64 token;
+	u64 at;
 };
 
 /**
@@ -169,6 +171,7 @@ struct raftblk_writes {
  * @remote: another member reads for this machine
  * @helper: the follower that has offered to, at @helper_at
  * @near: 0, or the peer that is this machine, if its copy follows the leader and can read
+ * @near_from: that copy is not asked before this time, because a read has gone unanswered
  * @blind_since: 0, or since when reads cannot be answered, for lack of a leader or a copy
  * @completed: how many reads have ended without an error
  */
@@ -181,6 +184,7 @@ struct raftblk_reads {
 	u32 helper;		/* read.c */
 	u64 helper_at;		/* read.c */
 	u32 near;		/* client.c */
+	u64 near_from;		/* read.c */
 	u64 blind_since;	/* request.c */
 	u64 completed;		/* request.c */
 };

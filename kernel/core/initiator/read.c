@@ -9,6 +9,7 @@
 
 #define GETS_MAX	64		/* unanswered at a time */
 #define GETS_BYTES	(8U << 20)
+#define NEAR_PAUSE	5		/* in election times; by then the leader misses a copy */
 
 /*
  * Nobody answers the GET of a machine that is banned.  But the ban may just have been lifted, so
@@ -69,6 +70,19 @@ int raftblk_helper_slot(const struct raftblk_initiator *ini)
 	    ini->now >= read->helper_at + ini->params.election_ns)
 		return -1;
 	return raftblk_config_find(ini->config, read->helper);
+}
+
+/* A copy that has stopped says nothing.  The second attempt has to come before the time-out. */
+int raftblk_near_slot(struct raftblk_initiator *ini, const struct raftblk_req *req)
+{
+	u64 timeout = ini->params.io_timeout_ns;
+
+	if (req->asks > 1)
+		ini->read.near_from = ini->now + NEAR_PAUSE * ini->params.election_ns;
+	if (!ini->read.near || ini->now < ini->read.near_from ||
+	    (timeout && timeout < 2 * ini->params.election_ns))
+		return -1;
+	return raftblk_config_find(ini->config, ini->read.near);
 }
 
 static void offer_heard(struct raftblk_initiator *ini, u32 from)

@@ -490,6 +490,7 @@ bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 u64 raftblk_replica_deadline(const struct raftblk_replica *rep)
 {
 	if (raftblk_replica_halted(rep))
-		return raftblk_replica_is_diskless(rep) ? rep->ini.wake_at : RAFTBLK_NEVER;
+		return raftblk_replica_is_diskless(rep) || raftblk_move_is_due(&rep->ini) ?
+		       rep->ini.wake_at : RAFTBLK_NEVER;
 	return min(rep->ini.wake_at, raft_deadline(&rep->raft));
 }

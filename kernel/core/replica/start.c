@@ -109,10 +109,12 @@ void raftblk_replica_end_all(struct raftblk_replica *rep)
 {
 	int status = rep->fault ? -EIO : -ESHUTDOWN;
 
-	if (rep->ini.refusal)
+	if (rep->ini.refusal) {
 		raftblk_ini_end_all(&rep->ini, status);
-	else
+	} else {
 		raftblk_reads_take_back(rep);
+		raftblk_requests_expire(&rep->ini, false);
+	}
 	raftblk_replica_changes_end(rep, status);
 	raftblk_verify_end(rep, status);
 	raftblk_queue_drop(rep);

@@ -11,6 +11,7 @@ static const struct {
 	[RAFTBLK_WQ_LOWER] = { "lower", WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM },
 	[RAFTBLK_WQ_NET] = { "net", WQ_UNBOUND | WQ_MEM_RECLAIM },
 	[RAFTBLK_WQ_SEND] = { "send", WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM },
+	[RAFTBLK_WQ_MOVE] = { "move", WQ_UNBOUND | WQ_MEM_RECLAIM },
 	[RAFTBLK_WQ_DOWN] = { "down", WQ_UNBOUND },
 	[RAFTBLK_WQ_COMMAND] = { "netlink", WQ_UNBOUND },
 	[RAFTBLK_WQ_CHANGE] = { "change", WQ_UNBOUND },

@@ -26,6 +26,7 @@ struct raftblk_writeback;
  * @in_pool: in @pool->lent, under @pool->lock
  * @disk: the block device, see dev/blk.h
  * @former: NULL, or the copy that was the root.  Requests may still use it, and its payload pool
+ * @reads_left: reads that the worker of @former has begun, and not ended
  * @moved_token: the right that the client has taken from @former, see raftblk_move_recall()
  * @heir: NULL, or the client that has taken the device of this root.  This holds a reference to it
  * @minor: N of /dev/raftblkN
@@ -49,6 +50,7 @@ struct raftblk_volume {
 	struct list_head in_pool;
 	struct raftblk_gendisk *disk;
 	struct raftblk_group *former;
+	atomic_t reads_left;
 	u64 moved_token;
 	struct raftblk_group *heir;
 	u32 minor;

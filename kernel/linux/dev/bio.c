@@ -471,6 +471,7 @@ void raftblk_blk_done(struct raftblk_group *grp, struct raftblk_req *req)
 
 	/* The device has moved while this read was at the disk. */
 	if (unlikely(req->status == -EAGAIN && grp->ini->move.done)) {
+		atomic_dec(&br->vol->reads_left);
 		raftblk_blk_resume(br);
 		return;
 	}

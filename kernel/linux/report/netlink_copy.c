@@ -321,7 +321,8 @@ static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep,
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_BEHIND, r->follow.behind) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_WAITS_FOR_DATA, facts->waits_for_data) ?:
 	       put_notice(skb, rep) ?:
-	       nla_put_u8(skb, RAFTBLK_A_VOLUME_DISKLESS, rep->diskless && !rep->ini.removed) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_DISKLESS, raftblk_move_is_due(&rep->ini) ||
+			  (rep->diskless && !rep->ini.removed)) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_REMOVED, facts->removed) ?:
 	       nla_put_s32(skb, RAFTBLK_A_VOLUME_FAULT, facts->fault ? rep->fault : 0) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_KEYS_CHANGING, raftblk_replica_keys_change(rep));

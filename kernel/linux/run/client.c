@@ -10,6 +10,7 @@
 #include "../report/netlink_state.h"
 #include "../report/publish.h"
 #include "kind.h"
+#include "move.h"
 #include "table.h"
 #include "worker.h"
 
@@ -25,6 +26,8 @@ static bool client_round(struct raftblk_group *grp)
 {
 	bool more = raftblk_worker_receive(grp);
 
+	if (grp->vol->former)
+		raftblk_move_watch(grp);
 	return raftblk_worker_act(grp) || more;
 }
 
@@ -101,7 +104,8 @@ static int client_load(struct raftblk_group *grp, const struct raftblk_disk_view
 	struct raftblk_payload_ops ops;
 	int err;
 
-	if (!raftblk_memory_allows(CLIENT_BYTES))
+	/* A device waits for a bare client, and memory may be short because of that. */
+	if (!raftblk_group_is_bare(grp) && !raftblk_memory_allows(CLIENT_BYTES))
 		return -ENOMEM;
 	err = raftblk_table_insert(grp, extack) ?: raftblk_payload_pool_init(&grp->pool, grp);
 	if (err)

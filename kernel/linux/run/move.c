@@ -44,8 +44,11 @@ static void swap_places(void *arg)
 /* The client's worker waits for this, so both initiators may be touched. */
 static int in_copy_worker(struct raftblk_group *copy, void *arg)
 {
+	const struct raftblk_req *req;
 	struct move *m = arg;
 
+	list_for_each_entry(req, &copy->ini->read.reading, link)
+		atomic_add(!req->peer, &m->vol->reads_left);
 	raftblk_blk_take(copy);
 	raftblk_client_inherit(raftblk_client_of(m->client->ini), raftblk_now(), copy->ini);
 	m->vol->moved_token = copy->ini->move.token;
@@ -147,7 +150,16 @@ void raftblk_move_begin(struct raftblk_copy *copy)
 		return;
 	raftblk_group_get(grp);
 	INIT_WORK(&copy->move, move_work);
-	queue_work(raftblk_wq[RAFTBLK_WQ_DOWN], &copy->move);
+	queue_work(raftblk_wq[RAFTBLK_WQ_MOVE], &copy->move);
+}
+
+void raftblk_move_watch(struct raftblk_group *client)
+{
+	struct raftblk_copy *copy = raftblk_copy_of(client->vol->former);
+	bool direct = atomic64_read(&copy->direct_begun) != atomic64_read(&copy->direct_reads);
+
+	raftblk_move_reads_left(client->ini, raftblk_now(),
+				direct || atomic_read(&client->vol->reads_left));
 }
 
 void raftblk_move_end(struct raftblk_volume *vol)

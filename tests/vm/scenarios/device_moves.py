@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 """The device of a pool's volume leaves its copy under full load, and no request fails."""
 
+import contextlib
+
 from rblab.oracle import Oracle
 
 import _pool
@@ -16,7 +18,8 @@ DEBUG = True
 MACHINE_IDS = 2000000
 SAYS = (r'^raftblk\d+ \(tank/\w+\): (\w+ on \S+ failed|this copy has stopped|reads and writes on '
         r'this machine go on|\S+ has not answered|.* does not answer|no majority answers)',
-        r'I/O error,? (on )?dev raftblk', r'cached writes? may be lost')
+        r'I/O error,? (on )?dev raftblk', r'cached writes? may be lost',
+        r'I/O fails here until the device is closed')
 
 
 def sysfs(node, device, name):
@@ -93,22 +96,42 @@ def only_copy_fails(lab):
     load.stop()
 
 
-def hanging_copy_leaves(lab):
-    """On a shared volume.  The copy's disk takes no entry, so it hears nothing from its log."""
+@contextlib.contextmanager
+def hanging_copy_leaves(load, other):
+    """Its disk takes no entry, so the copy hears nothing from its log."""
+    node, disk = load.node, f'/dev/mapper/{GROUP}-{POOL}--{load.name}--*'
+    node.run(f'dmsetup suspend --noudevsync --nolockfs {disk}')
+    node.lab.wait(lambda: any(one['name'] == load.name and one['good_copies'] == 2
+                              for one in _pool.catalog(other)['volumes']), 120, 'the hang', every=3)
+    fewer = other.spawn(['raftblk', 'set', f'{POOL}/{load.name}', 'copies=2', '--yes'])
+    await_move(node, load.device)
+    yield
+    node.run(f'dmsetup resume --noudevsync {disk}')
+    fewer.wait(300)
+    expect(f'the command ends well ({fewer.err})', fewer.rc, 0)
+
+
+def shared_writers_go_on(lab):
     n1, n2, _ = lab
     n2.raftblk('set', f'{POOL}/db', 'shared=yes')
     loads = Load(n1, 'db', 1 << 20, reads=False), Load(n2, 'db', 2 << 20, reads=False)
-    disk = f'/dev/mapper/{GROUP}-{POOL}--db--*'
-    n1.run(f'dmsetup suspend --noudevsync --nolockfs {disk}')
-    lab.wait(lambda: next(one for one in _pool.catalog(n2)['volumes']
-                          if one['name'] == 'db')['good_copies'] == 2, 120, 'the hang', every=3)
-    fewer = n2.spawn(['raftblk', 'set', f'{POOL}/db', 'copies=2', '--yes'])
-    await_move(n1, loads[0].device)
-    for load in loads:
-        load.stop()
-    n1.run(f'dmsetup resume --noudevsync {disk}')
-    fewer.wait(300)
-    expect(f'the command ends well ({fewer.err})', fewer.rc, 0)
+    with hanging_copy_leaves(loads[0], n2):
+        for load in loads:
+            load.stop()
+
+
+def hanging_read_allows_take_over(lab):
+    """The read stays at the disk, so its program could never close the device."""
+    n1, n2, _ = lab
+    _pool.create(n1, 'web')
+    load, other = Load(n1, 'web'), attach(n2, 'web')
+    with hanging_copy_leaves(load, n2):
+        load.goes_on()
+        expect('writes that failed', load.writer.errors, 0)
+        lab.wait(lambda: not n2.run(f': >>{other}', check=False).rc, 30, 'the take-over', every=2)
+        load.writer.stop()
+    load.reader.kill()
+    load.oracle.verify(n1)
 
 
 def goes_down_meanwhile(lab):
@@ -128,6 +151,7 @@ def goes_down_meanwhile(lab):
 def run(lab):
     lab.allow(*SAYS)
     _pool.create(_pool.form(lab), 'db')
-    for story in copy_fails, only_copy_fails, hanging_copy_leaves, goes_down_meanwhile:
+    for story in (copy_fails, only_copy_fails, shared_writers_go_on, hanging_read_allows_take_over,
+                  goes_down_meanwhile):
         lab.say(story.__name__.replace('_', ' '))
         story(lab)

@@ -41,7 +41,8 @@ void raftblk_replica_fault(struct raftblk_replica *rep, int err)
 	rep->fault = err;
 	rep->diskless = only_disk && !raftblk_only_leader_writes(rep) &&
 			!raftblk_replica_is_witness(rep) && others_suffice(&rep->raft);
-	raftblk_move_want(&rep->ini, only_disk);
+	/* A suspect copy never starts again, and may have committed what the volume lacks. */
+	raftblk_move_want(&rep->ini, err == RAFTBLK_FAULT_SUSPECT ? rep->diskless : only_disk);
 	raftblk_replica_set_refusal(rep);
 	raftblk_replica_event(rep, RAFTBLK_EVENT_FAULT, err, 0);
 	rep->ini.busy = true;
