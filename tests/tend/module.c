@@ -104,6 +104,7 @@ static void describe_copy(struct nl_volume *vol, struct volume *v, const struct 
 	vol->node_id = copy->member;
 	vol->fault = copy->state == COPY_STOPPED ? -EIO : 0;
 	vol->removed = copy->state == COPY_LEFT;
+	vol->diskless = vol->fault || vol->removed;
 	vol->log_size = v->log_bytes;
 	vol->extent_size = v->extent;
 	vol->electing = w.now - copy->led_at;

@@ -122,13 +122,12 @@ static void look_at_group(struct sight_copy *copy, struct nl_volume *vol)
 	}
 }
 
-/* As in Documentation/internals/devices.md.  After these two faults, the disk is not to blame. */
+/* A device that is about to move is diskless.  Any other one has ended with its copy. */
 static bool hands_over(const struct nl_volume *vol)
 {
 	if (vol->bare || !(vol->features & RAFTBLK_FEATURE_DEVICES))
 		return false;
-	return (vol->fault || vol->removed) && vol->fault != -EUCLEAN &&
-	       vol->fault != -EOPNOTSUPP && !vol->has.elsewhere;
+	return (vol->fault || vol->removed) && vol->diskless;
 }
 
 /* @lv is NULL if LVM does not list it. */
