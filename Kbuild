@@ -5,8 +5,9 @@
 core := base/rate
 core += $(addprefix format/,clients config entry feature history keys lock lost meta places \
 	sections slots vmap writers)
-core += msg/kind msg/wire msg/wire_change
-core += $(addprefix initiator/,client forward initiator move open openers read request write)
+core += msg/kind msg/wire msg/wire_change msg/wire_service
+core += $(addprefix initiator/,client forward initiator move open openers read request service \
+	write)
 core += $(addprefix log/,hash log recover spares window)
 core += $(addprefix secure/,crypto handshake line noise record version_1 version_2)
 core += ask/refusal ask/route ask/search
@@ -15,9 +16,9 @@ core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raf
 core += $(addprefix replica/common/,disk fault feature legacy msg quiet roster track wish)
 core += $(addprefix replica/apply/,apply batch cache due pending switch zeroes)
 core += $(addprefix replica/sync/,catchup chunk fetch history list listing lost pace serve survey)
-core += $(addprefix replica/io/,admit broken detour grant inherit local near owner read remote \
+core += $(addprefix replica/io/,admit broken detour grant inherit lease local near owner read remote \
 	repair retry senders)
-core += $(addprefix replica/admin/,access change clients health keys lock pause resize \
+core += $(addprefix replica/admin/,access change clients health keys lock notice pause resize \
 	settings trouble upgrade verify view)
 core += $(addprefix replica/,ckpt diskless doubt drain follow once replica scrub start tell \
 	users vote)
@@ -31,7 +32,8 @@ linux += $(addprefix net/,net conn link visitor trust listen dial ask answer aut
 linux += $(addprefix lower/,lower io bio sync log data remote thin probe slots history chunk grow mark \
 	scrub load debugfs)
 linux += $(addprefix dev/,blk bio cache direct look open readers sysfs)
-linux += $(addprefix report/,publish netlink_client netlink_copy netlink_event netlink_state)
+linux += $(addprefix report/,publish netlink_client netlink_copy netlink_event netlink_service \
+	netlink_state)
 linux += $(addprefix run/,client copy move table updown worker)
 linux += $(addprefix control/,change change_parse command netlink netlink_gen)
 linux += main

@@ -1125,6 +1125,36 @@ attribute-sets:
         doc: >-
           While this number stays the same, only entries of the log change this member's data.  Each
           start, repair and catch-up changes the number.  0 while a repair is being written.
+      -
+        name: lease-until
+        value: 100
+        type: u64
+        doc: >-
+          Only with the feature devices, while a keeper on this machine has the right to write.  The
+          end of its lease in ns of CLOCK_BOOTTIME, or 0.  For a service, it takes the place of
+          leads-until.  An owner that does not lead gets a lease after a notice with a time.
+      -
+        name: owner-holds
+        value: 101
+        type: u8
+        doc: >-
+          Only with the feature devices, on the leader and on nodes that have lately asked it.  1 if
+          the owner answers, and keeps the volume from others.
+        checks:
+          max: 1
+      -
+        name: standby-id
+        value: 102
+        type: u32
+        multi-attr: true
+        doc: With owner-holds, the id of each node that would take the service.
+      -
+        name: standby
+        value: 103
+        type: u8
+        doc: 1 tells the leader for the next 20 s that this node would take the service; 0 ends that.
+        checks:
+          max: 1
   -
     name: client
     doc: A machine that may use the volume without a disk.
@@ -2199,6 +2229,9 @@ operations:
             - leads-until
             - owner-wait
             - owner-ready
+            - lease-until
+            - owner-holds
+            - standby-id
             - election
             - features
             - offered-features
@@ -2255,7 +2288,7 @@ operations:
       flags: [admin-perm]
       do:
         request:
-          attributes: [name, minor, io-timeout, quorum-reads, rate-min, rate-max, owner-wait, owner-ready, shard, suspect]
+          attributes: [name, minor, io-timeout, quorum-reads, rate-min, rate-max, owner-wait, owner-ready, shard, suspect, standby]
     -
       name: verify
       value: 6

@@ -558,6 +558,8 @@ void faults_start(void)
 		ambush_start();
 	if (sim.set.locks)
 		lock_start();
+	if (service_is_on())
+		service_start();
 	if (sim.set.blank)
 		blank_start();
 	if (sim.set.set_back)

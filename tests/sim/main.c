@@ -123,6 +123,7 @@ static const struct flag {
 	{ "cache", &sim.cache, true, "the volume has a write cache" },
 	{ "no-cache", &sim.no_cache, true, "it has none" },
 	{ "locks", &sim.locks, true, "machines compete for locks" },
+	{ "service", &sim.service, true, "the programs are services" },
 	{ "keys", &sim.keys, true, "the keyring changes often" },
 	{ "once", &sim.once, true, "most members write large payloads once" },
 	{ "adopt", &sim.adopt, true, "disks have data when they become members" },

@@ -770,6 +770,7 @@ void node_run_at(struct node *n, u64 now)
 	raftblk_replica_gate(&n->rep, &n->gate);
 	cache_publish(n);
 	move_watch(n);
+	service_watch(n);
 	keys_follow(n);
 	if (sim.snapshots && n->group && !n->is_client)
 		pause_watch(n, now);

@@ -114,7 +114,7 @@ u32 pairs_print(const struct counters *sum);
 	X(peers_too_old) X(joiners_too_old) X(sections_set) X(sections_lost) X(boundaries_with_sections) \
 	X(writes_shared) X(submits) X(reads_remote) X(renewals) X(fences) X(unshares) X(rows_forgotten) \
 	X(diskless) X(diskless_judged) X(writes_settled) X(ambushes) \
-	X(locks_taken) X(locks_busy) X(locks_lost) \
+	X(locks_taken) X(locks_busy) X(locks_lost) X(leases_of_clients) \
 	X(secrets_made) X(token_joins) X(distrusted) X(askers_refused) \
 	X(payloads_in_slots) X(payloads_in_two) X(switches) X(places_writes) X(places_lost) \
 	X(adopted_seeds) X(adopted_in_place) X(blind_joins) \
@@ -246,6 +246,7 @@ struct sim {
 	bool upgrade;		/* every seed upgrades the volume */
 	bool shared;		/* in every seed where that is possible, the volume is shared */
 	bool locks;		/* every seed has locks */
+	bool service;		/* in every seed where that is possible, programs are services */
 	bool cache;		/* every seed has a write cache */
 	bool no_cache;		/* none has */
 	bool keys;		/* the keyring changes often in every seed */
@@ -1182,6 +1183,13 @@ void order_write_done(u64 id, bool zeros);
 void order_write_settles(u64 id, u64 ns);
 /* Return the newest write that the read has seen. */
 u64 order_read_done(u32 group, u64 invoked, u64 floor, u64 sector, u32 nsect, const u8 *buf);
+
+/* ---- service.c: a service never runs twice ---- */
+
+bool service_is_on(void);
+void service_start(void);
+/* The worker of @n has done all that it had to do. */
+void service_watch(struct node *n);
 
 /* ---- lock.c: processes that compete for locks ---- */
 

@@ -84,6 +84,13 @@ static void wake(struct node *front)
 		sim_post(0, worker_wakes, front, NULL)->life = front->life;
 }
 
+static bool is_wary(const struct node *front)
+{
+	if (service_is_on() && raftblk_ini_has_leases(ini_of(front)) && !sim.healing)
+		return true;
+	return sim.seed % 3 == 0 && !sim.set.shares && !sim.set.ambushed && !front->is_client;
+}
+
 void user_open(struct node *n)
 {
 	struct node *front = front_of(n);
@@ -98,7 +105,7 @@ void user_open(struct node *n)
 	trace("node %u: opens", n->id);
 	n->opening = true;
 	m->open = (struct raftblk_open){
-		.wary = sim.seed % 3 == 0 && !sim.set.shares && !sim.set.ambushed && !front->is_client,
+		.wary = is_wary(front),
 		.deadline = node_now(n) + (patient ? 10 * ELECTION : rnd_range(ELECTION, 6 * ELECTION)),
 	};
 	raftblk_node_call(ini_of(front), open, node_now(n), &m->open);

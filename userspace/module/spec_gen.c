@@ -642,6 +642,11 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	{ SPEC_FIELD(nl_volume, recalling, 97, SPEC_BOOL) },
 	{ SPEC_FIELD(nl_volume, set_back, 98, SPEC_U32) },
 	{ SPEC_FIELD(nl_volume, data_generation, 99, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, lease_until, 100, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, owner_holds, 101, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, standby_ids, 102, SPEC_U32),
+	  .nested = &spec_set_number, .multi = true },
+	{ SPEC_FIELD(nl_volume, standby, 103, SPEC_BOOL) },
 	{ SPEC_FIELD(nl_volume, groups, 0, SPEC_NEST),
 	  .nested = &spec_set_group, .multi = true },
 	{ SPEC_FIELD(nl_volume, device, 0, SPEC_STRING) },
@@ -655,6 +660,6 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 
 const struct spec_set spec_set_volume = {
 	.attrs = spec_set_volume_attrs,
-	.nr = 99,
+	.nr = 103,
 	.size = sizeof(struct nl_volume),
 };

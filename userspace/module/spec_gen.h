@@ -451,6 +451,10 @@ struct nl_volume {
 	bool recalling;
 	u64 set_back;
 	u64 data_generation;
+	u64 lease_until;
+	bool owner_holds;
+	struct nl_number *standby_ids;
+	bool standby;
 	struct nl_group *groups;
 	const char *device;
 	const char *state;
@@ -471,8 +475,8 @@ struct nl_volume {
 		u8 election, locks, shared, diskless, encrypt, secret_number, keys_version;
 		u8 keys_changing, secrets, ticket, client_name, clients, shards, copies, shard;
 		u8 overview, holders, writes_once, far_leader, cache, lost_writes, is_pool, pool;
-		u8 bare, suspect, recalling, set_back, data_generation, groups, device, state;
-		u8 cause, spare, service, why, next;
+		u8 bare, suspect, recalling, set_back, data_generation, lease_until, owner_holds;
+		u8 standby_ids, standby, groups, device, state, cause, spare, service, why, next;
 	} has;
 };
 extern const struct spec_set spec_set_volume;

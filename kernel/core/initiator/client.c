@@ -229,7 +229,8 @@ void raftblk_client_tick(struct raftblk_client *c, u64 now)
 void raftblk_client_open(struct raftblk_client *c, u64 now, struct raftblk_open *open)
 {
 	raftblk_ini_wake(&c->ini, now);
-	raftblk_open_begin(&c->ini, open, open->wary ? -EPERM : 0);
+	raftblk_open_begin(&c->ini, open,
+			   open->wary && !raftblk_ini_has_leases(&c->ini) ? -EPERM : 0);
 }
 
 void raftblk_client_connected(struct raftblk_client *c, u64 now, u32 id)

@@ -144,6 +144,7 @@ bool raftblk_forward_sleeps(struct raftblk_initiator *ini, enum raftblk_wish_kin
 {
 	struct raftblk_forward *f = &ini->forward;
 
+	watches |= raftblk_ini_stands_by(ini);
 	if (watches || requests_wait(ini) || ini->owner.seeks ||
 	    (wish != RAFTBLK_WISH_NONE && (wish != RAFTBLK_WISH_WRITE || !ini->shard)))
 		f->used_at = ini->now;
@@ -212,6 +213,7 @@ static bool wish_poll(struct raftblk_initiator *ini, const struct raftblk_route 
 			.stalled = ini->now > f->fine_at + ini->params.election_ns,
 			.shared = open_shares(ini),
 		};
+		raftblk_service_ask(ini, &m->wish);
 		return true;
 	}
 	return false;
@@ -348,6 +350,7 @@ void raftblk_receive_progress(struct raftblk_initiator *ini, const struct raftbl
 	f->term = m->term;
 	f->heard_at = ini->now;
 	f->clock = m->progress.clock;
+	raftblk_service_learn(ini, m);
 	follow_stream(ini);
 	if (fresh) {
 		f->taken = ini->stream.row.count;

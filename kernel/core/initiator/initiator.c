@@ -26,8 +26,11 @@ void raftblk_ini_init(struct raftblk_initiator *ini, const struct raftblk_super 
 
 void raftblk_ini_step(struct raftblk_initiator *ini, u64 life, bool local)
 {
+	int wary_refusal = !raftblk_ini_has_leases(ini) ? -EIO : ini->stream.shared ? -EPERM : 0;
+
 	if (!list_empty(&ini->owner.opens))
-		raftblk_opens_step(ini, life, !raftblk_first_open(ini)->wary, 0, -EIO);
+		raftblk_opens_step(ini, life, !raftblk_first_open(ini)->wary || !wary_refusal, 0,
+				   wary_refusal);
 	raftblk_confirm_step(ini);
 	raftblk_requests_expire(ini, local);
 	raftblk_reads_set_remote(ini, true);

@@ -71,7 +71,7 @@ struct raftblk_initiator {
 	bool writeback;				/* client.c, replica/common/feature.c */
 	u8 zero_shift[RAFTBLK_ZERO_KINDS];	/* client.c, replica/apply/zeroes.c */
 
-	struct raftblk_ownership owner;		/* open.c, replica/common/legacy.c */
+	struct raftblk_ownership owner;		/* open.c, service.c, replica/common/legacy.c */
 	struct raftblk_writes write;		/* move.c, request.c, write.c */
 	struct raftblk_stream stream;		/* write.c, replica/common/legacy.c */
 	struct raftblk_reads read;
@@ -194,6 +194,17 @@ static inline bool raftblk_ini_may_cache(const struct raftblk_initiator *ini)
 	       !ini->refusal && !ini->stream.unsure && !ini->stream.shared;
 }
 
+/* Can an owner run a service without leading? */
+static inline bool raftblk_ini_has_leases(const struct raftblk_initiator *ini)
+{
+	return ini->features & RAFTBLK_FEATURE_DEVICES && !ini->shard;
+}
+
+static inline bool raftblk_ini_stands_by(const struct raftblk_initiator *ini)
+{
+	return ini->now < ini->owner.standby_until && !ini->owner.token;
+}
+
 /* ---- for the worker and the device ---- */
 
 void raftblk_ini_submit(struct raftblk_initiator *ini, u64 now, struct raftblk_req *req);
@@ -234,6 +245,19 @@ void raftblk_move_reads_left(struct raftblk_initiator *ini, u64 now, bool left);
 void raftblk_ini_set_look(struct raftblk_initiator *ini, u64 look_ns);
 /* Has a leader answered the wishes of this machine lately? */
 bool raftblk_forward_hears(const struct raftblk_initiator *ini);
+
+/* service.c */
+/* The end of the lease under the present token, or 0. */
+u64 raftblk_ini_lease(const struct raftblk_initiator *ini);
+void raftblk_ini_set_lease(struct raftblk_initiator *ini, u64 until);
+/* Ask each leader for this notice and for leases.  Return as raftblk_replica_give_notice(). */
+int raftblk_ini_give_notice(struct raftblk_initiator *ini, u64 now, const struct raftblk_notice *n);
+/* Does this owner do so? */
+bool raftblk_ini_serves(const struct raftblk_initiator *ini);
+/* Tell the leader for a while that this machine would take the service, or cease to. */
+void raftblk_ini_stand_by(struct raftblk_initiator *ini, u64 now, bool on);
+/* What a leader has lately said about the present owner, or NULL. */
+const struct raftblk_service *raftblk_ini_service(const struct raftblk_initiator *ini, u64 now);
 
 /* ---- for the member or the client ---- */
 

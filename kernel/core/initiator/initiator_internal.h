@@ -45,6 +45,10 @@ void raftblk_ini_move(struct raftblk_initiator *to, struct raftblk_initiator *fr
 bool raftblk_move_heeds(const struct raftblk_initiator *ini, const struct raftblk_writer *row,
 			u64 nonce);
 
+/* service.c */
+void raftblk_service_ask(const struct raftblk_initiator *ini, struct raftblk_msg_wish *wish);
+void raftblk_service_learn(struct raftblk_initiator *ini, const struct raftblk_msg *m);
+
 /* read.c */
 void raftblk_gets_again(struct raftblk_initiator *ini);
 /* Return a read for which a GET is due, or NULL. */

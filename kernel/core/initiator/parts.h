@@ -6,6 +6,7 @@
 #include "../format/writers.h"
 #include "../msg/action.h"
 #include "../msg/wire.h"
+#include "../msg/wire_service.h"
 #include "request.h"
 
 #define RAFTBLK_SUBMIT_MAX	16	/* writes in one SUBMIT */
@@ -48,6 +49,17 @@ struct raftblk_roster {
 };
 
 /**
+ * struct raftblk_lease - how long a service may rely on the right with @token
+ * @until: 0, or the end of the lease
+ * @notice: what the leader is asked to put into the log; nothing if its time is 0
+ */
+struct raftblk_lease {
+	u64 token;
+	u64 until;
+	struct raftblk_notice notice;
+};
+
+/**
  * struct raftblk_ownership - this machine's right to write
  * @committed: the owner according to the committed entries
  * @openers: how often the device is open for writing here
@@ -56,12 +68,14 @@ struct raftblk_roster {
  *	opener has closed
  * @opens: opens that wait, struct raftblk_open; @opened: those that have ended
  * @nonce: the entry for the opens that wait has this nonce; 0: none waits
- * @wary: an opener needs leadership
+ * @wary: an opener is wary, see struct raftblk_open
  * @yields: see raftblk_ini_yield()
  * @seeks, @sees_at: see raftblk_ini_seek() and raftblk_ini_sees(); since when, or 0
  * @blind: for the opens that wait, see struct raftblk_msg_wish
  * @confirms: what waits for raftblk_ini_confirm()
  * @release_at: when a member has to send a RELEASE, see legacy.c
+ * @service: the leader's newest answer
+ * @standby_until: see raftblk_ini_stand_by()
  */
 struct raftblk_ownership {
 	struct raftblk_owner committed;
@@ -78,6 +92,9 @@ struct raftblk_ownership {
 	bool blind;
 	struct list_head confirms;
 	u64 release_at;
+	struct raftblk_lease lease;
+	struct raftblk_service service;
+	u64 standby_until;
 };
 
 /**

@@ -294,12 +294,22 @@ enum raftblk_wish_kind {
  * @holding: an open on another machine has to fail
  * @stalled: the sender's requests have not got on for a while
  * @shared: in a shard: the volume is shared, according to its root
+ * @clock: 0, or the sender's clock.  It asks for a struct raftblk_service then
+ * @token, @wait_ms, @ready: 0, or the owner with this token asks for a lease, and for this notice
+ * @wary: the open is that of a service
+ * @standby: the sender would take the service
  */
 struct raftblk_msg_wish {
 	u64 version;
 	u64 nonce;
 	u64 echo;
+	u64 clock;
+	u64 token;
+	u32 wait_ms;
 	u8 kind;
+	bool ready;
+	bool wary;
+	bool standby;
 	bool blind;
 	bool holding;
 	bool stalled;

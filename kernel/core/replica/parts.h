@@ -126,7 +126,7 @@ struct raftblk_scratch {
 		struct raftblk_wire_got got;
 		__le64 sections[RAFTBLK_SECTIONS_ENTRY_BYTES / sizeof(__le64)];
 		struct raftblk_disk_view view;
-		struct raftblk_disk_writer writer;
+		struct raftblk_wire_progress progress;
 	} body;
 };
 

@@ -264,8 +264,10 @@ static void replica_settle(struct raftblk_replica *rep)
 	if (!list_empty(&rep->change.waiting))
 		raftblk_replica_changes_step(rep);
 	raftblk_requests_expire(&rep->ini, raftblk_copy_answers(rep));
-	if (rep->now < rep->senders.until)
+	if (rep->now < rep->senders.until) {
 		raftblk_senders_step(rep);
+		raftblk_notice_step(rep);
+	}
 	if (rep->ini.owner.token || rep->queue.nr)
 		raftblk_admit_step(rep);
 	raftblk_repair_step(rep);

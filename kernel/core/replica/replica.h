@@ -217,6 +217,7 @@ struct raftblk_replica {
 	struct raftblk_pull pull;		/* io/grant.c */
 	struct raftblk_near near;		/* io/near.c */
 	struct raftblk_inherited inherited;	/* io/inherit.c */
+	struct raftblk_leases leases;		/* io/lease.c */
 	struct raftblk_senders senders;		/* io/senders.c, admit.c, detour.c */
 	struct raftblk_queue queue;		/* io/admit.c */
 	struct raftblk_reads_served served;	/* io/remote.c */
@@ -335,6 +336,8 @@ void raftblk_replica_set_rates(struct raftblk_replica *rep, u64 now, u64 rate_mi
  */
 int raftblk_replica_give_notice(struct raftblk_replica *rep, u64 now,
 				const struct raftblk_notice *n);
+/* Leader: what it tells others about the service. */
+void raftblk_replica_service(struct raftblk_replica *rep, struct raftblk_service *news);
 
 /* An action has ended.  @status: 0 or -errno; a failed write or flush stops the member. */
 void raftblk_replica_log_written(struct raftblk_replica *rep, u64 now, u64 id, int status);

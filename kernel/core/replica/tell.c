@@ -25,8 +25,10 @@ static void tell_role(struct raftblk_replica *rep)
 	rep->told.role = r->role;
 	rep->told.term = r->term;
 	rep->told.leader = r->leader;
-	if (raft_leads(r) && !rep->told.leads)
+	if (raft_leads(r) && !rep->told.leads) {
 		rep->told.lead_since = rep->now;
+		raftblk_leases_inherit(rep);
+	}
 	rep->told.leads = raft_leads(r);
 }
 

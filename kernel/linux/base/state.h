@@ -58,7 +58,7 @@ struct raftblk_silence {
 	const char *path;
 };
 
-#define RAFTBLK_NETLINK_STATE_MAX	22400	/* maximum bytes of a volume's state in a message */
+#define RAFTBLK_NETLINK_STATE_MAX	22752	/* maximum bytes of a volume's state in a message */
 #define RAFTBLK_NETLINK_OVERVIEW_MAX	3584	/* the same for the client of a shard */
 
 /**

@@ -338,7 +338,7 @@ static int set_rates(struct genl_info *info, u64 *rate_min, u64 *rate_max)
 }
 
 static const struct raftblk_reason notice_error[] = {
-	{ -EOPNOTSUPP, "this needs the feature 'sections'; run 'raftblk upgrade'" },
+	{ -EOPNOTSUPP, "this needs the feature 'sections', and on a client 'devices' and a time; run 'raftblk upgrade'" },
 	{ -EPERM, "this machine does not have the volume open for writing" },
 	{ -EAGAIN, "this member does not lead, or an earlier change is not applied yet; try again" },
 	{ 0, NULL }
@@ -350,17 +350,25 @@ static bool has_notice(struct genl_info *info)
 	       info->attrs[RAFTBLK_A_VOLUME_OWNER_READY];
 }
 
-static int set_on_copy(struct raftblk_replica *rep, struct genl_info *info)
+static int give_notice(struct raftblk_group *grp, struct genl_info *info)
 {
 	struct nlattr *wait = info->attrs[RAFTBLK_A_VOLUME_OWNER_WAIT];
 	struct nlattr *ready = info->attrs[RAFTBLK_A_VOLUME_OWNER_READY];
-	struct nlattr *reads = info->attrs[RAFTBLK_A_VOLUME_QUORUM_READS];
 	struct raftblk_notice n = { wait ? nla_get_u32(wait) : 0, ready && nla_get_u8(ready) };
-	int err = has_notice(info) ? raftblk_replica_give_notice(rep, raftblk_now(), &n) : 0;
-	u64 low = rep->params.rate_min, high = rep->params.rate_max;
+	int err = raftblk_group_is_copy(grp) ?
+		  raftblk_replica_give_notice(raftblk_replica_of(grp->ini), raftblk_now(), &n) :
+		  raftblk_ini_give_notice(grp->ini, raftblk_now(), &n);
 
 	raftblk_explain(info->extack, err, notice_error);
-	err = err ?: set_rates(info, &low, &high);
+	return err;
+}
+
+static int set_on_copy(struct raftblk_replica *rep, struct genl_info *info)
+{
+	struct nlattr *reads = info->attrs[RAFTBLK_A_VOLUME_QUORUM_READS];
+	u64 low = rep->params.rate_min, high = rep->params.rate_max;
+	int err = set_rates(info, &low, &high);
+
 	if (err)
 		return err;
 	if (info->attrs[RAFTBLK_A_VOLUME_RATE_MIN] || info->attrs[RAFTBLK_A_VOLUME_RATE_MAX])
@@ -373,10 +381,8 @@ static int set_on_copy(struct raftblk_replica *rep, struct genl_info *info)
 static int set_on_client(struct raftblk_client *c, struct genl_info *info)
 {
 	struct nlattr *reads = info->attrs[RAFTBLK_A_VOLUME_QUORUM_READS];
-	int err = has_notice(info) ? -EOPNOTSUPP : 0;
+	int err = set_rates(info, &c->rate_min, &c->rate_max);
 
-	raftblk_explain(info->extack, err, notice_error);
-	err = err ?: set_rates(info, &c->rate_min, &c->rate_max);
 	if (!err && reads)
 		c->quorum_reads = nla_get_u8(reads);
 	return err;
@@ -386,9 +392,15 @@ static int set_in_worker(struct raftblk_group *grp, void *arg)
 {
 	struct genl_info *info = arg;
 	struct nlattr *timeout = info->attrs[RAFTBLK_A_VOLUME_IO_TIMEOUT];
-	int err = raftblk_group_is_copy(grp) ? set_on_copy(raftblk_replica_of(grp->ini), info) :
-					       set_on_client(raftblk_client_of(grp->ini), info);
+	struct nlattr *standby = info->attrs[RAFTBLK_A_VOLUME_STANDBY];
+	int err = has_notice(info) ? give_notice(grp, info) : 0;
 
+	if (err)
+		return err;
+	err = raftblk_group_is_copy(grp) ? set_on_copy(raftblk_replica_of(grp->ini), info) :
+					   set_on_client(raftblk_client_of(grp->ini), info);
+	if (!err && standby)
+		raftblk_ini_stand_by(grp->ini, raftblk_now(), nla_get_u8(standby));
 	if (!err && timeout)
 		raftblk_ini_set_io_timeout(grp->ini, raftblk_now(),
 					   nla_get_u32(timeout) * RAFTBLK_NSEC_PER_MSEC);
@@ -411,7 +423,7 @@ static int run_set(struct genl_info *info, struct sk_buff *reply)
 {
 	if (info->attrs[RAFTBLK_A_VOLUME_SUSPECT])
 		return call_volume(info, condemn_in_worker);
-	if (!info->attrs[RAFTBLK_A_VOLUME_IO_TIMEOUT] &&
+	if (!info->attrs[RAFTBLK_A_VOLUME_IO_TIMEOUT] && !info->attrs[RAFTBLK_A_VOLUME_STANDBY] &&
 	    !info->attrs[RAFTBLK_A_VOLUME_QUORUM_READS] && !has_notice(info) &&
 	    !info->attrs[RAFTBLK_A_VOLUME_RATE_MIN] && !info->attrs[RAFTBLK_A_VOLUME_RATE_MAX]) {
 		GENL_SET_ERR_MSG(info, "the request contains no setting");

@@ -122,16 +122,6 @@ static int put_rights(struct sk_buff *skb, const struct raftblk_replica *rep, u3
 	       nla_put_u8(skb, RAFTBLK_A_MEMBER_FENCED, raftblk_writer_is_banned(w));
 }
 
-static int put_notice(struct sk_buff *skb, const struct raftblk_replica *rep)
-{
-	struct raftblk_notice n;
-
-	if (!raftblk_sections_notice(&rep->applied.sections, rep->ini.owner.committed.token, &n))
-		return 0;
-	return nla_put_u32(skb, RAFTBLK_A_VOLUME_OWNER_WAIT, n.wait_ms) ?:
-	       nla_put_u8(skb, RAFTBLK_A_VOLUME_OWNER_READY, n.ready);
-}
-
 static int put_locks(struct sk_buff *skb, const struct raftblk_replica *rep)
 {
 	struct raftblk_lock l;
@@ -320,7 +310,6 @@ static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep,
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_SET_BACK, r->recall.olders) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_BEHIND, r->follow.behind) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_WAITS_FOR_DATA, facts->waits_for_data) ?:
-	       put_notice(skb, rep) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_DISKLESS, raftblk_move_is_due(&rep->ini) ||
 			  (rep->diskless && !rep->ini.removed)) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_REMOVED, facts->removed) ?:

@@ -22,6 +22,7 @@ static inline int put_u64(struct sk_buff *skb, int attr, u64 value)
 }
 
 int raftblk_put_address(struct sk_buff *skb, int attr, const struct raftblk_addr *addr);
+int raftblk_put_service(struct sk_buff *skb, struct raftblk_group *grp);
 int raftblk_put_latency(struct sk_buff *skb, int attr, const struct raftblk_latency *l);
 
 /* Into the nest of a member.  @key: its public key, or NULL */

@@ -206,7 +206,7 @@ int raftblk_put_group(struct sk_buff *skb, struct raftblk_group *grp, u64 sector
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_SECRET_NUMBER, raftblk_keys_number(k)) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_KEYS_VERSION, raftblk_keys_version(k)) ?:
 	       put_cache(skb, grp) ?: put_shards(skb, s) ?: put_pool(skb, grp) ?:
-	       put_stats(skb, grp, more) ?:
+	       raftblk_put_service(skb, grp) ?: put_stats(skb, grp, more) ?:
 	       raftblk_put_latency(skb, RAFTBLK_A_VOLUME_WRITE_LATENCY, &grp->write_time);
 }
 

@@ -68,6 +68,7 @@ static int user_holds(struct raftblk_replica *rep, u32 id)
  * another entry, so that an UNFENCE that is on its way does not lift this fence.
  *
  * A fence frees the volume at once.  A service would then start elsewhere while it still runs.
+ * But a dead client has to be fenced before its removal, so it may be when its time has run out.
  */
 int raftblk_fence_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
@@ -78,7 +79,7 @@ int raftblk_fence_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 		return -EACCES;
 	if (holds)
 		return holds < 0 ? holds : -ETXTBSY;
-	if (serves)
+	if (serves && (!raftblk_is_client(c->to) || raftblk_owner_blocks(rep)))
 		return serves < 0 ? serves : -EBUSY;
 	return member_check(rep, c) ?: access_propose(rep, RAFTBLK_ACCESS_FENCE, c->to, c);
 }

@@ -5,6 +5,10 @@
 
 #include "../io/io.h"
 
+/* notice.c */
+/* Propose the notice in the owner's newest wish. */
+void raftblk_notice_step(struct raftblk_replica *rep);
+
 /* settings.c */
 void raftblk_settings_init(struct raftblk_replica *rep);
 void raftblk_replica_config_moved(struct raftblk_replica *rep);

@@ -91,30 +91,3 @@ int raftblk_shards_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	/* The change ends above, when the device has its new size here. */
 	return raftblk_sections_propose(rep, 0, list, bytes, &c->index) ?: -EAGAIN;
 }
-
-int raftblk_replica_give_notice(struct raftblk_replica *rep, u64 now,
-				const struct raftblk_notice *n)
-{
-	struct raftblk_disk_notice d = {
-		.token = cpu_to_le64(rep->ini.owner.token),
-		.flags = cpu_to_le32(n->ready ? RAFTBLK_NOTICE_F_READY : 0),
-	};
-	__le64 list[1 + sizeof(d) / sizeof(__le64)] = { };
-	struct raftblk_notice old;
-	u64 index;
-	u32 bytes;
-
-	raftblk_replica_wake(rep, now);
-	if (!(rep->ini.features & RAFTBLK_FEATURE_SECTIONS))
-		return -EOPNOTSUPP;
-	if (!rep->ini.owner.token || rep->ini.owner.token != rep->track.writers.owner.token)
-		return -EPERM;
-	if (!raft_leads(&rep->raft) || raftblk_replica_halted(rep))
-		return -EAGAIN;
-	/* The owner may rely on the old time until it has applied the new one, so it only grows. */
-	raftblk_sections_notice(&rep->applied.sections, rep->ini.owner.token, &old);
-	d.wait_ms = cpu_to_le32(max(n->wait_ms, old.wait_ms));
-	bytes = raftblk_section_encode(list, RAFTBLK_SECTION_NOTICE, &d, sizeof(d));
-	raftblk_apply_hurry(rep);
-	return raftblk_sections_propose(rep, 0, list, bytes, &index);
-}

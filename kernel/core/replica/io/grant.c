@@ -103,37 +103,14 @@ int raftblk_writers_held(struct raftblk_replica *rep, u32 but, u32 *one)
 	return nr;
 }
 
-/*
- * Has the time passed that the owner has asked for, to stop its service?  See "The owner's time" in
- * Documentation/internals/service.md.
- */
-static bool notice_has_run_out(struct raftblk_replica *rep)
-{
-	u64 token = rep->track.writers.owner.token;
-	struct raftblk_notice n;
-
-	/* The last leader has waited. */
-	if (token == rep->raft.election.owner_gone)
-		return true;
-	/* The newest notice may not be applied yet.  It comes after the owner's entry. */
-	if (!raftblk_sections_are_newest(rep) && rep->feature.logged_at > token) {
-		raftblk_apply_hurry(rep);
-		return false;
-	}
-	raftblk_sections_notice(&rep->applied.sections, token, &n);
-	return !n.wait_ms ||
-	       (rep->told.leads &&
-		raftblk_due(rep, rep->told.lead_since + n.wait_ms * RAFTBLK_NSEC_PER_MSEC));
-}
-
 int raftblk_owner_blocks(struct raftblk_replica *rep)
 {
 	u32 owner = rep->track.writers.owner.node;
 	int holds = raftblk_replica_owner_holds(rep, owner);
 
-	if (holds || !owner || owner == rep->raft.id)
+	if (holds || !owner || (owner == rep->raft.id && !raftblk_ini_has_leases(&rep->ini)))
 		return holds;
-	return notice_has_run_out(rep) ? 0 : -EAGAIN;
+	return raftblk_notice_has_run_out(rep) ? 0 : -EAGAIN;
 }
 
 /* ---- wishes ---- */
@@ -206,6 +183,8 @@ int raftblk_wish_grant(struct raftblk_replica *rep, u32 node, const struct raftb
 					 raftblk_may_open(rep, node, wish->blind);
 		if (err)
 			return err;
+		if (wish->wary && raftblk_wary_open_waits(rep, node))
+			return -EAGAIN;
 		e = t->shared ? raftblk_access_entry(RAFTBLK_ACCESS_OPEN, node, wish->nonce) :
 				raftblk_owner_entry(node, wish->nonce);
 	} else if (wish->kind == RAFTBLK_WISH_RENEW && raftblk_writer_writes(w) &&
@@ -256,6 +235,8 @@ static void forget_step(struct raftblk_replica *rep)
 		what = fate_of(rep, &t->row[i]);
 		if (!what)
 			continue;
+		if (t->row[i].node == t->owner.node && !raftblk_notice_has_run_out(rep))
+			continue;
 		e = raftblk_access_entry(what, t->row[i].node, 0);
 		if (!raftblk_replica_propose(rep, &e, &index))
 			rep->ini.busy = true;
@@ -278,7 +259,7 @@ void raftblk_hand_over(struct raftblk_replica *rep, u32 slot)
 
 /*
  * Hand leadership to the owner, because its requests take one round trip more otherwise.  On a
- * volume of 0.1, or with a service, it even has to lead.
+ * volume of 0.1, or with a service but no leases, it even has to lead.
  */
 static void hand_over_step(struct raftblk_replica *rep)
 {

@@ -48,6 +48,8 @@ static int pass_on(struct raftblk_replica *rep, const struct raftblk_writer *w)
 
 	if (may_inherit(rep, heir, w))
 		e = raftblk_access_entry(RAFTBLK_ACCESS_INHERIT, heir, w->token);
+	else if (w->node == rep->track.writers.owner.node && !raftblk_notice_has_run_out(rep))
+		return -EAGAIN;
 	return raftblk_replica_propose(rep, &e, &index) ? -EAGAIN : 0;
 }
 

@@ -151,6 +151,22 @@ void raftblk_inherit_committed(struct raftblk_replica *rep);
 /* Has the machine of row @w just inherited it, and may its client still be starting? */
 bool raftblk_heir_is_awaited(struct raftblk_replica *rep, const struct raftblk_writer *w);
 
+/* lease.c */
+/* This member has just begun to lead. */
+void raftblk_leases_inherit(struct raftblk_replica *rep);
+/* Renew the lease of this member while it leads, and shorten it when that ends. */
+void raftblk_own_lease_step(struct raftblk_replica *rep);
+/* Add a struct raftblk_service to the PROGRESS @m. */
+void raftblk_lease_answer(struct raftblk_replica *rep, const struct raftblk_sender *s,
+			  struct raftblk_msg *m);
+/* Grant no more leases for @token in this term. */
+void raftblk_lease_give_up(struct raftblk_replica *rep, u64 token);
+/* Has the time passed that the owner has asked for, to stop its service? */
+bool raftblk_notice_has_run_out(struct raftblk_replica *rep);
+bool raftblk_wary_open_waits(struct raftblk_replica *rep, u32 node);
+/* Has the owner lately asked this member for a lease? */
+bool raftblk_lease_is_wanted(struct raftblk_replica *rep);
+
 /* broken.c */
 bool raftblk_broken_add(struct raftblk_replica *rep, struct raftblk_req *req);
 void raftblk_broken_step(struct raftblk_replica *rep);

@@ -61,6 +61,8 @@ static bool needs_leader(const struct raftblk_replica *rep, enum raftblk_wish_ki
 	/* No machine uses a shard through its member. */
 	if (ini->shard && list_empty(&rep->change.waiting))
 		return false;
+	if (raftblk_ini_stands_by(ini))
+		return true;
 	/* The followers have to know who is cut off from their leader. */
 	if (!rep->raft.leader && !(list_empty(&ini->owner.opens) && list_empty(&ini->read.waiting)))
 		return true;
@@ -95,4 +97,7 @@ void raftblk_receive_answer(struct raftblk_replica *rep, u32 slot, struct raftbl
 	raftblk_ini_receive(&rep->ini, m);
 	if (m->type == RAFTBLK_MSG_PROGRESS && !rep->fault)
 		raft_commit_told(&rep->raft, m);
+	/* Without a log, only the leader's answers show a new owner. */
+	if (rep->fault && rep->ini.owner.service.owner.token > rep->ini.owner.committed.token)
+		raftblk_owner_is(&rep->ini, rep->ini.owner.service.owner);
 }

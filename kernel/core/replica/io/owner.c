@@ -22,12 +22,17 @@ static bool may_lead_soon(const struct raftblk_replica *rep)
 	return !rep->raft.incomplete && !raft_is_aside(&rep->raft, rep->now);
 }
 
+static bool needs_to_lead(const struct raftblk_replica *rep, const struct raftblk_open *open)
+{
+	return open->wary && !raftblk_ini_has_leases(&rep->ini);
+}
+
 /* ---- events ---- */
 
 void raftblk_replica_open(struct raftblk_replica *rep, u64 now, struct raftblk_open *open)
 {
 	bool known = rep->raft.leader && !rep->raft.incomplete;
-	bool fails = rep->fault && (open->wary || !rep->diskless);
+	bool fails = rep->fault && (needs_to_lead(rep, open) || !rep->diskless);
 
 	raftblk_replica_wake(rep, now);
 	/* Without a leader or a complete log, this member does not know who the owner is. */
@@ -59,7 +64,7 @@ void raftblk_replica_owner_told(struct raftblk_replica *rep, u32 owner, u64 toke
 
 static bool open_must_lead(const struct raftblk_replica *rep)
 {
-	return raftblk_only_leader_writes(rep) || raftblk_first_open(&rep->ini)->wary;
+	return raftblk_only_leader_writes(rep) || needs_to_lead(rep, raftblk_first_open(&rep->ini));
 }
 
 /* Does the open that waits go by way of leadership?  A pool's catalog is open only for a moment. */
@@ -79,8 +84,8 @@ enum raftblk_wish_kind raftblk_member_wish(const struct raftblk_replica *rep)
 
 /*
  * An owner whose disk hangs may have reads that never end, and so can never close the device.  One
- * that has given up leadership may be unable to write.  A service stops where its member cannot
- * lead.  All of these let others open.
+ * that has given up leadership may be unable to write.  A service without leases stops where its
+ * member cannot lead.  All of these let others open.
  */
 bool raftblk_member_insists(const struct raftblk_replica *rep)
 {
@@ -88,7 +93,7 @@ bool raftblk_member_insists(const struct raftblk_replica *rep)
 		return false;
 	if (rep->ini.stream.shared)
 		return true;
-	if (rep->ini.owner.wary && !may_lead(rep))
+	if (rep->ini.owner.wary && !may_lead(rep) && !raftblk_ini_serves(&rep->ini))
 		return false;
 	return rep->fault || !raft_is_aside(&rep->raft, rep->now);
 }
@@ -143,6 +148,8 @@ static void opens_step_lead(struct raftblk_replica *rep)
 /* A node that has to lead gets the token only if it does, and its log has no newer OWNER entry. */
 static bool may_take_token(const struct raftblk_replica *rep)
 {
+	if (raftblk_first_open(&rep->ini)->wary && rep->ini.stream.shared)
+		return false;
 	return !open_must_lead(rep) ||
 	       (rep->track.writers.owner.token == rep->ini.stream.row.token &&
 		raft_leads(&rep->raft));
@@ -157,9 +164,11 @@ static int open_refusal(const struct raftblk_replica *rep, bool must_lead)
 
 static void opens_step(struct raftblk_replica *rep)
 {
+	bool leases = raftblk_ini_has_leases(&rep->ini) && !rep->ini.stream.shared;
+
 	raftblk_opens_step(&rep->ini, rep->raft.recall.life, may_take_token(rep),
 			   open_refusal(rep, raftblk_only_leader_writes(rep)),
-			   rep->fault ? -EIO : open_refusal(rep, true));
+			   rep->fault ? -EIO : open_refusal(rep, !leases));
 	if (list_empty(&rep->ini.owner.opens) || rep->fault || !may_lead_soon(rep))
 		return;
 	if (raft_leads(&rep->raft))
@@ -228,6 +237,14 @@ static bool is_heir(const struct raftblk_replica *rep)
 	return false;
 }
 
+/* An owner asks a follower for a lease when the leader is silent.  It cannot wait for long. */
+static bool stands_early(struct raftblk_replica *rep)
+{
+	if (rep->super.shard || (rep->raft.role == RAFT_FOLLOWER && raftblk_lease_is_wanted(rep)))
+		return is_heir(rep);
+	return !list_empty(&rep->ini.owner.opens) && may_lead_soon(rep) && open_pulls(rep);
+}
+
 /* Leader: which members are to replace one whose open device would end with it? */
 static u32 replacers_waiting(struct raftblk_replica *rep)
 {
@@ -257,11 +274,11 @@ static void tell_consensus(struct raftblk_replica *rep)
 		device.held_from = raftblk_leavers_pass_on(rep) ? rep->raft.config.index + 1 : 1;
 	if (rep->raft.lead.transfer_to && !raftblk_owner_blocks(rep))
 		device.gone = rep->track.writers.owner.token;
+	if (device.gone)
+		raftblk_lease_give_up(rep, device.gone);
 	if (rep->raft.role == RAFT_LEADER && raftblk_replica_is_witness(rep))
 		device.unsure = owner_is_awaited(rep);
-	raft_set_device(&rep->raft, &device, rep->super.shard ? is_heir(rep) :
-			!list_empty(&rep->ini.owner.opens) && may_lead_soon(rep) &&
-			open_pulls(rep));
+	raft_set_device(&rep->raft, &device, stands_early(rep));
 }
 
 void raftblk_replica_owner_step(struct raftblk_replica *rep)
@@ -276,6 +293,8 @@ void raftblk_replica_owner_step(struct raftblk_replica *rep)
 		opens_step(rep);
 	if (!list_empty(&rep->ini.owner.confirms))
 		raftblk_confirm_step(&rep->ini);
+	if (rep->ini.owner.wary)
+		raftblk_own_lease_step(rep);
 	wish_step(rep);
 	raftblk_grant_step(rep);
 	tell_consensus(rep);

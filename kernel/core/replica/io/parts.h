@@ -46,6 +46,21 @@ struct raftblk_near {
 };
 
 /**
+ * struct raftblk_leases - leader: from when on the time of the owner's notice counts
+ * @inherited: for the leases of earlier leaders
+ * @granted: for those of this leader.  The last one was for @token
+ * @given_up: the next leader may have been told that the owner with this token is gone
+ * @own: this member holds a lease that it has granted itself
+ */
+struct raftblk_leases {
+	u64 inherited;
+	u64 granted;
+	u64 token;
+	u64 given_up;
+	bool own;
+};
+
+/**
  * struct raftblk_sender - another member that uses the volume, or a client
  * @node: its id; 0: the place is free
  * @wish: its last wish, which came at @heard_at

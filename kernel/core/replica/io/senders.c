@@ -137,9 +137,9 @@ static void progress_fill(struct raftblk_replica *rep, struct raftblk_sender *s,
 {
 	const struct raftblk_writer *end = raftblk_writers_find(&rep->track.writers, s->node);
 
-	raftblk_writer_encode(w, &rep->scratch.body.writer);
-	m->body = &rep->scratch.body.writer;
-	m->body_bytes = sizeof(rep->scratch.body.writer);
+	raftblk_writer_encode(w, &rep->scratch.body.progress.row);
+	m->body = &rep->scratch.body.progress.row;
+	m->body_bytes = sizeof(rep->scratch.body.progress.row);
 	m->index = rep->followed;
 	m->ctx = s->wish.nonce;
 	m->status = s->refusal;
@@ -152,6 +152,8 @@ static void progress_fill(struct raftblk_replica *rep, struct raftblk_sender *s,
 		.waits = s->queued,
 		.again = may_ask_again(rep, s),
 	};
+	if (s->owed && s->wish.clock)
+		raftblk_lease_answer(rep, s, m);
 	s->turned_away &= !m->progress.again;
 	s->owed = false;
 	s->told_version = w->version;

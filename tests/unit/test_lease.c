@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Leases of an owner with a service. */
+#include "../../kernel/core/replica/internal.h"
+#include "peers.h"
+
+#define WAIT	2000	/* the default */
+#define PAUSE	500	/* for so long, a service outlives its lease then */
+
+static struct raftblk_open keeper[ARRAY_SIZE(world)];
+
+static void claim(struct world *w)
+{
+	keeper[w->id] = (struct raftblk_open){ .wary = true };
+	raftblk_replica_open(&w->rep, now, &keeper[w->id]);
+	world_run(w);
+}
+
+static void serve(struct world *w)
+{
+	claim(w);
+	pass(500);
+	check(!raftblk_replica_give_notice(&w->rep, now, &(struct raftblk_notice){ WAIT, true }));
+	world_run(w);
+	pass(500);
+	check(raftblk_ini_lease(&w->rep.ini) > now);
+}
+
+static void disk_dies(struct world *w)
+{
+	raftblk_replica_disk_fails(&w->rep, now, -EIO);
+	world_run(w);
+}
+
+static void await_token(const struct world *w)
+{
+	for (u32 ms = 0; ms < 9000 && !w->rep.ini.owner.token; ms++)
+		pass(1);
+	check(w->rep.ini.owner.token);
+}
+
+REPLICA_TEST(lease_disk_dies, "lease: it has no gap when the disk of an owner that leads dies")
+{
+	u32 gap = 0;
+
+	start_upgraded(3, RAFTBLK_FEATURES);
+	serve(W1);
+	disk_dies(W1);
+	for (u32 ms = 0; ms < 5000; ms++) {
+		pass(1);
+		gap += raftblk_ini_lease(&W1->rep.ini) <= now;
+	}
+	check(!gap);
+	claim(W2);
+	pass(500);
+	check(keeper[2].status == -EBUSY);
+}
+
+REPLICA_TEST(lease_silent, "lease: the leader counts the notice from its last lease")
+{
+	start_upgraded(3, RAFTBLK_FEATURES);
+	disk_dies(W3);
+	serve(W3);
+	pass(5000);
+	W3->cut = true;
+	pass(1100);
+	claim(W2);
+	await_token(W2);
+	check(now >= raftblk_ini_lease(&W3->rep.ini) + (WAIT - PAUSE) * MS);
+	check(now < raftblk_ini_lease(&W3->rep.ini) + WAIT * MS);
+}
+
+REPLICA_TEST(lease_takeover, "lease: after an owner that led, the next leader waits only for the notice")
+{
+	struct world *w;
+
+	start_upgraded(3, RAFTBLK_FEATURES);
+	serve(W1);
+	W1->cut = true;
+	pass(1500);
+	w = raft_leads(&W2->rep.raft) ? W2 : W3;
+	claim(w);
+	await_token(w);
+	check((now - w->rep.told.lead_since) / (10 * MS) == WAIT / 10);
+}
+
+REPLICA_TEST(lease_before_notice, "lease: a service that does not lead waits also without a notice")
+{
+	struct raftblk_msg_wish wish = { .kind = RAFTBLK_WISH_OPEN, .nonce = 7, .wary = true };
+	struct world *w;
+
+	start_upgraded(3, RAFTBLK_FEATURES);
+	claim(W1);
+	pass(500);
+	W1->cut = true;
+	pass(2000);
+	w = raft_leads(&W2->rep.raft) ? W2 : W3;
+	check(raftblk_wish_grant(&w->rep, 5 - w->id, &wish) == -EAGAIN);
+	pass(WAIT);
+	check(!raftblk_wish_grant(&w->rep, 5 - w->id, &wish));
+}
+
+REPLICA_TEST(lease_given_up, "lease: none is granted after the next leader was told that the owner is gone")
+{
+	start_upgraded(3, RAFTBLK_FEATURES);
+	disk_dies(W3);
+	serve(W3);
+	W3->cut = true;
+	pass(2 * WAIT);
+	W2->cut = true;
+	check(!raft_transfer(&W1->rep.raft, now, 2));
+	raftblk_replica_tick(&W1->rep, now);
+	world_run(W1);
+	W3->cut = false;
+	pass(200);
+	check(raftblk_forward_hears(&W3->rep.ini) && raftblk_ini_lease(&W3->rep.ini) < now);
+}
+
+REPLICA_TEST(lease_standby, "lease: a standby counts until it falls silent, or its daemon does")
+{
+	struct raftblk_service news;
+
+	start_upgraded(3, RAFTBLK_FEATURES);
+	serve(W1);
+	raftblk_ini_stand_by(&W2->rep.ini, now, true);
+	raftblk_ini_stand_by(&W3->rep.ini, now, true);
+	pass(500);
+	news = *raftblk_ini_service(&W2->rep.ini, now);
+	check(news.held && news.notice.ready && news.standby[0] + news.standby[1] == 5);
+	W3->cut = true;
+	pass(1500);
+	raftblk_replica_service(&W1->rep, &news);
+	check(news.standby[0] == 2 && !news.standby[1]);
+	pass(20000);
+	raftblk_replica_service(&W1->rep, &news);
+	check(!news.standby[0]);
+}
