@@ -74,12 +74,12 @@ static bool count_return(const char *name, bool by_itself)
 	return !fclose(f);
 }
 
-/* Would I/O on this machine go on, although the disk is gone?  A service moves away by itself. */
+/* Would I/O on this machine go on, although the disk is gone?  A service needs a lease. */
 static bool goes_on(struct nl_volume *vol)
 {
 	struct raftblk_facts facts;
 
-	if (vol->fenced || service_state(vol->name))
+	if (vol->fenced || (!vol->has.lease_until && service_state(vol->name)))
 		return false;
 	if (vol->fault)
 		return vol->diskless;

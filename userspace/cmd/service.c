@@ -42,6 +42,20 @@ static int load(struct service *s, const char *name)
 
 /* ---- where it runs ---- */
 
+static bool is_owned_here(struct nl_volume *vol)
+{
+	return vol->has.lease_until ||
+	       member_lasting_id(vol, vol->owner) == member_lasting_id(vol, vol->node_id);
+}
+
+static void show_standbys(struct nl_volume *vol)
+{
+	if (volume_lacks_standby(vol))
+		puts("  no other machine could take the service");
+	list_for_each(id, vol->standby_ids)
+		printf("  %s stands by\n", USER_TEXT(vol, id->value));
+}
+
 static void show_here(const struct service *s)
 {
 	const char *rests = service_rests(s);
@@ -73,6 +87,7 @@ static int show(struct target *t, const struct service *s)
 		printf("  the volume is open on %s\n", USER_TEXT(t->vol, t->vol->owner));
 	else
 		puts("  the volume is not open for writing on any machine");
+	show_standbys(t->vol);
 	show_here(s);
 	return EXIT_OK;
 }
@@ -176,8 +191,7 @@ static bool wait_taken(struct nl *nl, struct nl *events, const char *name, char 
 	u64 now;
 
 	while (!owner && (now = now_ms()) < until && !nl_show(nl, name, &vol)) {
-		owner = vol->owner;
-		owner = owner == vol->node_id ? 0 : owner;
+		owner = is_owned_here(vol) ? 0 : vol->owner;
 		member_user(vol, owner, host);
 		spec_put(vol);
 		if (!owner)
@@ -192,7 +206,7 @@ static bool wait_taken(struct nl *nl, struct nl *events, const char *name, char 
  */
 static int wait_started(struct nl *nl, const struct service *s, const char *host)
 {
-	u64 until = now_ms() + NOTICE_MS, token = 0;
+	u64 until = now_ms() + NOTICE_MS, token = 0, owner = 0;
 	bool same, ready, starts;
 	struct nl_volume *vol;
 
@@ -200,7 +214,10 @@ static int wait_started(struct nl *nl, const struct service *s, const char *host
 		if (nl_show(nl, s->name, &vol))
 			return EXIT_ERROR;
 		token = token ? token : vol->owner_token;
-		same = vol->owner && vol->owner_token == token;
+		/* A client knows no tokens. */
+		owner = owner ? owner : member_lasting_id(vol, vol->owner);
+		same = vol->owner && vol->owner_token == token &&
+		       member_lasting_id(vol, vol->owner) == owner;
 		ready = vol->owner_ready;
 		starts = vol->has.owner_wait || now_ms() < until;
 		spec_put(vol);
@@ -254,7 +271,7 @@ static int move(const struct service *s)
 
 	if (ret)
 		return ret;
-	if (vol->owner != vol->node_id)
+	if (!is_owned_here(vol))
 		return refuse_elsewhere(s, vol);
 	return nl_open(&events, false) ?: nl_subscribe(&events) ?: hand_over(&nl, &events, s);
 }

@@ -22,6 +22,25 @@
 #define CRYPT	"systemd-cryptsetup@"
 #define VOLUMES	"/dev/raftblk/"
 
+/* In a pool, the machine need not have a copy, and stays preferred when its copy moves. */
+static int parse_prefer(struct target *t, const char *text, u32 *id)
+{
+	struct nl_volume *root __put = NULL;
+	int ret = node_is_id(text) ? node_parse_id(text, id) : target_require(t);
+
+	if (ret || node_is_id(text)) {
+		*id = t->vol ? member_lasting_id(t->vol, *id) : *id;
+		return ret;
+	}
+	if (!t->vol->has.pool)
+		return node_find(t->vol, NODE_MEMBER | NODE_CLIENT, text, id);
+	ret = nl_show(t->nl, t->vol->pool, &root) ?:
+	      node_find(root, NODE_MEMBER | NODE_CLIENT | NODE_NO_IDS, text, id);
+	if (!ret && member_find(root, *id))
+		*id += RAFTBLK_MACHINE_IDS;
+	return ret;
+}
+
 static int parse_settings(struct target *t, struct service *s, const struct args *a)
 {
 	const char *prefer = a->opt[OPT_PREFER];
@@ -42,10 +61,7 @@ static int parse_settings(struct target *t, struct service *s, const struct args
 	s->back = back ? max(after, 1U) : 0;
 	s->wait = wait;
 	s->reboot = !stuck || !strcmp(stuck, "reboot");
-	if (!prefer)
-		return EXIT_OK;
-	return node_is_id(prefer) ? node_parse_id(prefer, &s->prefer) :
-	       target_require(t) ?: node_find(t->vol, NODE_MEMBER, prefer, &s->prefer);
+	return prefer ? parse_prefer(t, prefer, &s->prefer) : EXIT_OK;
 }
 
 /* Call @add for each value of an option that may be repeated. */
@@ -372,9 +388,10 @@ static int check_volumes(const struct target *t, const struct service *s)
 		struct nl_volume *vol __put =
 			volume_or_empty(t->nl, i ? VOLUME_GROUP(name) : &t->group);
 
-		if (member_is_client(vol))
+		if (member_is_client(vol) && vol->features && !volume_has_leases(vol))
 			return fail(REFUSED(UNSUPPORTED), "this machine is only a client of %s, and a service needs a "
-				    "member; run this command on the members", name);
+				    "member until the volume is upgraded; run 'raftblk upgrade %s' on a member", name,
+				    vol->has.pool ? vol->pool : name);
 		if (vol->shared)
 			return fail(REFUSED(UNSUPPORTED), "%s is shared, so nothing would keep the service from running "
 				    "on two machines; first run 'raftblk set %s shared=no'", name, name);

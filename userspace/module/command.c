@@ -150,6 +150,14 @@ int nl_give_notice(struct nl *nl, const char *name, u32 wait_ms, bool ready)
 	return nl_call(nl, nlh, NULL, NULL);
 }
 
+int nl_stand_by(struct nl *nl, const char *name, bool on)
+{
+	struct nlmsghdr *nlh = request_for(nl, VOLUME_GROUP(name), RAFTBLK_CMD_SET);
+
+	mnl_attr_put_u8(nlh, RAFTBLK_A_VOLUME_STANDBY, on);
+	return nl_call(nl, nlh, NULL, NULL);
+}
+
 int nl_verify(struct nl *nl, const struct group *group, bool repair, u32 rewrite)
 {
 	struct nlmsghdr *nlh = request_for(nl, group, RAFTBLK_CMD_VERIFY);

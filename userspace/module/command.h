@@ -78,6 +78,9 @@ int nl_suspect(struct nl *nl, const struct group *group);
 /* As the owner: propose "owner_wait" and "owner_ready" of the status.  Return 0 or -errno. */
 int nl_give_notice(struct nl *nl, const char *name, u32 wait_ms, bool ready);
 
+/* Say for the next 20 s that this machine would take the service, or cease to. */
+int nl_stand_by(struct nl *nl, const char *name, bool on);
+
 /* Begin to compare the members.  @rewrite: the node that gets this member's data, or 0 */
 int nl_verify(struct nl *nl, const struct group *group, bool repair, u32 rewrite);
 int nl_verify_stop(struct nl *nl, const struct group *group);

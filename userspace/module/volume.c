@@ -58,6 +58,13 @@ bool member_has_ticket(struct nl_volume *vol)
 	return member_is_client(vol) && vol->node_id < RAFTBLK_MACHINE_IDS;
 }
 
+u64 member_lasting_id(struct nl_volume *vol, u64 id)
+{
+	struct nl_member *m = vol->has.pool ? member_find(vol, id) : NULL;
+
+	return m ? RAFTBLK_MACHINE_IDS + m->machine : id;
+}
+
 bool member_writes(struct nl_volume *vol, struct nl_member *m)
 {
 	return m->has.writes ? m->writes : m->id == vol->owner;

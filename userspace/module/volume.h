@@ -35,6 +35,27 @@ bool member_is_client(struct nl_volume *vol);
 /* Is it a client that has no disk in the pool either, and so no key of a member? */
 bool member_has_ticket(struct nl_volume *vol);
 
+/* Can a service run here without leading the volume? */
+static inline bool volume_has_leases(const struct nl_volume *vol)
+{
+	return vol->features & RAFTBLK_FEATURE_DEVICES;
+}
+
+/* Does a service run that no other machine would take?  Not all machines know that. */
+static inline bool volume_lacks_standby(const struct nl_volume *vol)
+{
+	return vol->owner_ready && vol->owner_holds && !vol->standby_ids;
+}
+
+/* Is a service set up here that needs 'raftblk upgrade'?  A new client knows no features. */
+static inline bool volume_service_needs_upgrade(const struct nl_volume *vol)
+{
+	return vol->has.service && vol->has.client_name && vol->features && !volume_has_leases(vol);
+}
+
+/* In a pool, a copy's node id ends with the copy.  Return the id of its machine then, else @id. */
+u64 member_lasting_id(struct nl_volume *vol, u64 id);
+
 /* Has this member the right to write?  An older module only says who the owner is. */
 bool member_writes(struct nl_volume *vol, struct nl_member *member);
 

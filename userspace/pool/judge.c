@@ -145,6 +145,7 @@ static void judge_volumes(struct judge *j)
 
 		if (!f.redundant)
 			judge_emit(j, &f);
+		judge_service(j, &f);
 		j->verdict.volumes += v->state != VOLUME_DELETED;
 		if (raftblk_cause_grade(f.cause) == RAFTBLK_GRADE_STOPPED)
 			j->verdict.stopped++;

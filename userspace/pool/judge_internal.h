@@ -35,6 +35,11 @@ static inline bool group_matters(const struct nl_volume *group)
 	return !group->removed || !group->bare;
 }
 
+/* judge_service.c */
+
+/* Add what the finding about a @volume leaves out about its service. */
+void judge_service(struct judge *j, const struct finding *volume);
+
 /* judge_machine.c */
 
 void judge_machine(struct judge *j, const struct sight_machine *m);

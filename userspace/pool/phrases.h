@@ -30,6 +30,9 @@
 	X(NO_CLIENT_TEND, "tend does not run on this machine, so its devices do not follow the pool") \
 	X(NO_DEVICE, "attached on this machine, but without a device") \
 	X(DEAD_DEVICE, "deleted, and its device on this machine does not work") \
+	X(NO_SERVICE, "the service runs nowhere") \
+	X(NO_STANDBY, "no other machine could take the service") \
+	X(SERVICE_NEEDS_COPY, "this machine cannot take the service without a copy") \
 	X(STRAY, "on this machine, but not in the list of volumes, so the pool neither repairs " \
 	  "nor frees that") \
 	/* any machine */ \
@@ -105,6 +108,8 @@
 	X(START_TEND, "run 'systemctl start raftblk-tend@{pool}'") \
 	X(UP, "'raftblk up {pool}' brings up the devices, or says why not") \
 	X(CLOSE_HERE, "unmount or close it here") \
+	X(ASK_SERVICE, "'raftblk service {volume}' on each machine says why") \
+	X(UPGRADE_FOR_SERVICE, "run 'raftblk upgrade {pool}'") \
 	X(KEEP_STRAY, "it may be the last copy of a volume, so keep it until you know; 'raftblk " \
 	  "help rescue' says how to get at its data") \
 	X(ADD_MACHINE, "let another machine join ('raftblk token {pool}' says how), or make room " \

@@ -22,6 +22,8 @@ void daemon_release(struct daemon *d)
 		if (d->held[i].fd >= 0)
 			close(d->held[i].fd);
 		d->held[i].fd = -1;
+		d->held[i].lease_until = 0;
+		d->held[i].asked = false;
 	}
 }
 
@@ -39,10 +41,12 @@ void daemon_claim(struct daemon *d)
 		return;
 	}
 	d->declined = d->v.first_since;
-	d->falls += d->v.owner && d->v.owner == d->s.prefer;
+	d->falls += d->first_owns;
 	d->refusal[0] = 0;
 	d->led_until = 0;
 	daemon_start(d, false);
+	for (unsigned int i = 0; i < d->s.nr_volumes; i++)
+		d->v.unstarted |= d->held[i].leases;
 }
 
 void daemon_fence(struct daemon *d)
@@ -139,6 +143,7 @@ void daemon_start_step(struct daemon *d)
 	/* The first volume may have been lost while the open of another one waited. */
 	if (d->again_at && now_ms() >= d->again_at && !d->v.lost_at) {
 		d->again_at = 0;
+		d->v.unstarted = false;
 		ask_start(d);
 	}
 	jobs_step(&d->jobs);
@@ -164,19 +169,42 @@ static bool store(struct held *h, const char *name)
 	return h->stored == wanted;
 }
 
-/* Return true if the notice does not count yet.  All machines keep the shortest wait anyway. */
-static bool give_notice(struct daemon *d)
+/*
+ * Return true if the notice for volume @i does not count yet.  Without leases, all machines keep
+ * the shortest wait anyway.  A further volume needs a notice only to get leases.
+ */
+static bool give_notice(struct daemon *d, unsigned int i)
 {
-	if (d->held->fd < 0 || d->v.lost_at || !d->may_notice || !d->owes_notice)
+	struct held *h = &d->held[i];
+	u64 wait = i ? SERVICE_WAIT_MS : d->s.wait;
+
+	if (h->fd < 0 || !h->owes_notice || (d->v.lost_at && !d->v.unstarted))
 		return false;
-	nl_give_notice(&d->nl, d->s.name, d->s.wait > SERVICE_WAIT_MS ? d->s.wait : 0, d->started);
+	nl_give_notice(&d->nl, d->s.volume[i], h->leases || wait > SERVICE_WAIT_MS ? wait : 0,
+		       d->started);
+	h->asked = h->leases;
 	return true;
+}
+
+void daemon_stand_by(struct daemon *d)
+{
+	u64 now = now_ms();
+	bool on = d->v.state == SERVICE_IDLE && !d->v.ends && !d->unable[0] && now >= d->rest_end;
+
+	if (on ? d->standby_at && now < d->standby_at + DAEMON_STANDBY_MS : !d->standby_at)
+		return;
+	d->standby_at = on ? now : 0;
+	for (unsigned int i = 0; i < d->s.nr_volumes; i++)
+		if (d->held[i].leases)
+			nl_stand_by(&d->nl, d->s.volume[i], on);
 }
 
 bool daemon_publish(struct daemon *d)
 {
-	bool left = give_notice(d);
+	bool left = false;
 
+	for (unsigned int i = 0; i < d->s.nr_volumes; i++)
+		left |= give_notice(d, i);
 	for (unsigned int i = d->s.nr_volumes; i--; )
 		left |= !store(&d->held[i], d->s.volume[i]);
 	d->told = d->told || systemd_notify(FORMAT("STATUS=%s", d->said), -1);

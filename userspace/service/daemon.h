@@ -9,6 +9,7 @@
 #include "service.h"
 
 #define DAEMON_RETRY_MS	5000
+#define DAEMON_STANDBY_MS	5000	/* until a standby tells the module again */
 #define DAEMON_AGAIN_MS	500	/* until systemd is asked again, if it could not be reached */
 
 /* The steps of a stop, in their order.  Only a later try begins with the first one. */
@@ -29,18 +30,22 @@ enum stop_step {
  * @fd: that device, or -1; while it is open, no other machine can have the volume
  * @stored: systemd has a copy of @fd, which keeps the volume while this process is restarted
  * @open: something on this machine has it open for writing, even if that right was lost
+ * @leases: see volume_has_leases(); @asked: this process has asked for them
+ * @lease_until: the end of this machine's lease, in ns of nl_now(); 0: it has none
+ * @owes_notice: the other members do not know yet what they should
  */
 struct held {
 	char device[64];
 	int fd;
-	bool stored, open;
+	bool stored, open, leases, asked, owes_notice;
+	u64 lease_until;
 };
 
 /**
  * struct daemon - the service, as this process knows it
  * @events: gets the module's events
  * @term: the first volume's term
- * @leads_until: look again then, because another leader may have been elected
+ * @leads_until: look again then, because leadership or a lease may have ended
  * @led_until: the last such time since the service was started, in ns of nl_now(); 0: not known
  * @signals: a signalfd
  * @mounts: tells when anything is mounted or unmounted
@@ -52,10 +57,11 @@ struct held {
  * @started_at: when the service was last started here
  * @resumes: it may have been running, so a unit that has been removed since is no failure
  * @started: systemd has started it
- * @owes_notice: the other members do not know yet what they should
- * @may_notice: the volume can tell them
+ * @may_notice: the first volume takes notices
+ * @first_owns: the preferred machine is the owner
+ * @standby_at: when the module was last told that this machine stands by; 0: it does not
  * @rest: for how long it was left to others after it had failed here, in ms
- * @unable: why this member cannot take the service, or ""
+ * @unable: why this machine cannot take the service, or ""
  * @busy_volume: a further volume that is not free, or NULL
  * @stray: one that this member could take from a silent owner, or NULL
  * @culprit: the unit that has failed, or ""
@@ -76,8 +82,8 @@ struct daemon {
 	int signals, mounts;
 	dev_t rdev[SERVICE_MOUNTS];
 	unsigned int mounted, falls;
-	bool returns, declined, resumes, started, owes_notice, may_notice;
-	u64 started_at, rest, rest_end;
+	bool returns, declined, resumes, started, may_notice, first_owns;
+	u64 started_at, standby_at, rest, rest_end;
 	const char *busy_volume;
 	const struct held *stray;
 	char unable[300], culprit[300], failure[500], refusal[200], host[ADDRESS_HOST];
@@ -109,6 +115,8 @@ void daemon_start(struct daemon *d, bool resumes);
 void daemon_start_step(struct daemon *d);
 /* Tell systemd and the other members what they do not know yet.  Return true if some is left. */
 bool daemon_publish(struct daemon *d);
+/* Tell the leaders whether this machine would take the service. */
+void daemon_stand_by(struct daemon *d);
 
 /* stop.c */
 void daemon_stop(struct daemon *d);

@@ -61,44 +61,71 @@ static void since(u64 *when, bool is_so, u64 now)
 	*when = !is_so ? 0 : *when ? *when : now;
 }
 
+static bool is_first(const struct daemon *d, struct nl_volume *vol, u64 id)
+{
+	return id && member_lasting_id(vol, id) == d->s.prefer;
+}
+
+/* Only the leader knows of a machine without a copy.  While it says nothing, nothing changes. */
+static bool first_is_able(const struct daemon *d, struct nl_volume *vol)
+{
+	list_for_each(m, vol->members)
+		if (is_first(d, vol, m->id))
+			return m->connected_control && !m->incomplete;
+	if (!vol->has.owner_holds)
+		return d->v.first_since && volume_has_leases(vol);
+	return list_find(vol->standby_ids, value, d->s.prefer);
+}
+
 /* Could the preferred machine, if it is another one, take the service? */
 static void look_at_first(struct daemon *d, struct nl_volume *vol, u64 now)
 {
-	struct nl_member *first = member_find(vol, d->s.prefer);
-	bool able = first && !first->self && first->connected_control && !first->incomplete;
+	bool here, able;
 
+	/* Release 0.3 has stored the id of a copy. */
+	d->s.prefer = member_lasting_id(vol, d->s.prefer);
+	here = is_first(d, vol, vol->node_id);
+	able = !here && first_is_able(d, vol);
+	d->first_owns = is_first(d, vol, vol->owner);
+	d->v.remote = !here && (vol->diskless || vol->has.catchup);
 	d->declined &= able;
 	/* A machine that loses it again and again would interrupt the service each time. */
 	d->v.back = d->declined ? 0 : d->s.back << min(d->falls, 16U);
 	since(&d->v.first_since, able, now);
 }
 
-/* Why can this member not take the service?  @gone: it has lost the volume, or is not up */
+/* Why can this machine not take the service?  @gone: it has lost the volume, or is not up */
 static const char *find_unable(struct nl_volume *vol, bool gone)
 {
 	struct nl_member *self = member_self(vol);
+	bool leases = volume_has_leases(vol);
 
 	if (!vol->has.name)
 		return "the volume is not up on this machine; 'raftblk up' starts it";
-	if (member_is_client(vol))
-		return "this machine is a client, and only a member can run a service";
+	if (member_is_client(vol) && !vol->features)
+		return "no member of the volume has answered yet; 'raftblk status' says more";
+	if (member_is_client(vol) && !leases)
+		return "this machine is a client, which can run a service only after 'raftblk upgrade'";
 	if (gone)
 		return "this machine cannot use the volume; 'raftblk status' says why";
 	if (vol->shared)
 		return "the volume is shared, so nothing would keep the service from running on two machines; "
 		       "'raftblk set shared=no' changes that";
-	if (vol->has.catchup || vol->behind)
+	if ((vol->has.catchup && !leases) || vol->behind)
 		return "this member has not caught up; 'raftblk status' says more";
 	if (member_has_flag(self, RAFTBLK_MEMBER_WITNESS))
 		return "this member is a witness, which has no data";
+	/* Outside a pool, a learner may be far away on purpose. */
+	if (leases && (member_is_client(vol) || vol->has.pool))
+		return NULL;
 	return member_has_flag(self, RAFTBLK_MEMBER_NEW) ? NULL :
-	       "this member is a learner, and only a voter can run a service; 'raftblk help member' "
+	       "this member is a learner, and only a voter takes a service; 'raftblk help member' "
 	       "says how a learner becomes a voter";
 }
 
 /**
  * struct sight - all volumes of the service together
- * @until: the earliest "leads_until"
+ * @until: the earliest end of leadership or of a lease
  * @gone: one of them cannot be used here any more
  * @unsure: the module has not answered about one, which may pass
  */
@@ -107,23 +134,40 @@ struct sight {
 	bool gone, unsure;
 };
 
+/*
+ * Does this machine have its token?  In a pool, the device may be on its way from a copy to a
+ * client, and then neither shows the lease.  The leaders honour it all the same.
+ */
+static bool has_token(const struct held *h, const struct nl_volume *vol)
+{
+	return vol->has.lease_until || (vol->has.pool && h->lease_until > nl_now());
+}
+
+static bool owes_notice(const struct daemon *d, unsigned int i, const struct nl_volume *vol)
+{
+	u64 wait = i ? SERVICE_WAIT_MS : min(d->s.wait, (u64)RAFTBLK_NOTICE_WAIT_MAX);
+
+	if (volume_has_leases(vol))
+		return vol->owner_wait < wait || vol->owner_ready != d->started;
+	return !i && d->may_notice && (!vol->has.owner_wait || vol->owner_ready != d->started ||
+				       service_pause(vol->owner_wait) < service_pause(wait));
+}
+
 /* The owner of the first volume runs the service.  So that volume decides who may claim it. */
 static void look_at_owner(struct daemon *d, struct nl_volume *vol, u64 now)
 {
 	u64 leader = vol->leader, owner = vol->owner, term = vol->term;
-	u64 wait = min(d->s.wait, (u64)RAFTBLK_NOTICE_WAIT_MAX);
 	struct service_view *v = &d->v;
 
-	if (leader != v->leader || owner != v->owner || term != d->term)
+	if (leader != v->leader || owner != v->owner || term != d->term || vol->owner_holds)
 		v->changed_at = now;
 	v->self = vol->node_id;
 	v->leader = leader;
 	service_see_owner(v, owner);
+	v->held = vol->owner_holds;
 	v->granted = vol->owner_wait;
 	d->term = term;
 	d->may_notice = vol->features & RAFTBLK_FEATURE_SECTIONS;
-	d->owes_notice = !vol->has.owner_wait || vol->owner_ready != d->started ||
-			 service_pause(v->granted) < service_pause(wait);
 	/* While the service runs, nothing may wait for a disk. */
 	if (v->state == SERVICE_IDLE)
 		member_user(vol, owner, d->host);
@@ -132,21 +176,29 @@ static void look_at_owner(struct daemon *d, struct nl_volume *vol, u64 now)
 
 static void look_at(struct daemon *d, unsigned int i, struct nl_volume *vol, struct sight *all)
 {
+	struct held *h = &d->held[i];
 	u64 leader = vol->leader, owner = vol->owner, self = vol->node_id;
 	bool taken = vol->fenced || or_zero(member_self(vol), fenced) || vol->has.elsewhere;
-	bool gone = !vol->has.name || taken || vol->fault || vol->removed;
+	bool leases = volume_has_leases(vol), keeps = has_token(h, vol);
+	bool stopped = vol->removed || (vol->fault && !(leases && vol->diskless));
+	bool gone = !vol->has.name || taken || (stopped && !keeps);
 	const char *unable = find_unable(vol, gone);
 
 	if (unable && !d->unable[0])
 		snprintf(d->unable, sizeof(d->unable), "%s%s%s%s", i ? "it needs " : "",
 			 i ? d->s.volume[i] : "", i ? ", but " : "", unable);
-	if (i && (!leader || owner == leader || owner == self))
+	if (i && (!leader || owner == leader || owner == self || vol->owner_holds))
 		d->busy_volume = d->s.volume[i];
 	else if (i && owner && !unable)
-		d->stray = &d->held[i];
-	d->held[i].open = vol->openers;
-	d->v.taken |= taken || (owner && owner != self) || vol->shared;
-	all->until = min(all->until, vol->leads_until);
+		d->stray = h;
+	h->open = vol->openers;
+	/* The module asks for leases only if it has got the notice since the upgrade. */
+	h->owes_notice = owes_notice(d, i, vol) || (leases && !h->asked);
+	h->leases = leases;
+	if (vol->has.lease_until)
+		h->lease_until = vol->lease_until;
+	d->v.taken |= taken || (owner && owner != self && !keeps) || vol->shared;
+	all->until = min(all->until, keeps ? h->lease_until : vol->leads_until);
 	all->gone |= gone;
 }
 
@@ -213,9 +265,11 @@ void daemon_say(struct daemon *d, const char *fmt, ...)
 
 static void tell_runs(struct daemon *d)
 {
-	if (d->v.lost_at)
-		daemon_say(d, "this machine no longer leads the volume, or has no majority; if this lasts "
+	if (d->v.lost_at && !d->v.unstarted)
+		daemon_say(d, "this machine %s, or has no majority; if this lasts "
 			   "for %.1f s, the service is killed here, so that another machine can take over",
+			   d->v.self > RAFTBLK_CLIENT_IDS ? "gets no lease from a leader" :
+							    "no longer leads the volume",
 			   service_pause(d->v.granted) / 1000.0);
 	else if (!d->started)
 		daemon_say(d, SERVICE_SAYS_STARTS "%s", d->refusal);
@@ -238,7 +292,7 @@ static void tell_idle(struct daemon *d)
 	else if (v->owner == v->self)
 		daemon_say(d, "waits, because something else on this machine has the volume open; "
 			   "'findmnt %s' and 'fuser -v %s' show what", d->held->device, d->held->device);
-	else if (v->owner && v->owner != v->leader && v->owner <= RAFTBLK_CLIENT_IDS)
+	else if (v->owner && v->owner != v->leader && !v->held && v->owner <= RAFTBLK_CLIENT_IDS)
 		daemon_say(d, "%s has the volume, but does not lead it now; unless that changes soon, "
 			   "another machine takes over", d->host);
 	else if (v->owner)

@@ -21,6 +21,7 @@
 #include "daemon.h"
 
 #define PUBLISH_MS	100
+#define WATCH_MS	500
 
 /*
  * Restart at once, without waiting for disks and filesystems, because one of them may hang.
@@ -63,6 +64,15 @@ static void end_children(struct daemon *d)
 			d->child = 0;
 }
 
+/* No event says that an owner has fallen silent, unless it led. */
+static u64 idle_ms(const struct daemon *d)
+{
+	if (!d->held->leases)
+		return d->unable[0] || d->busy_volume ? DAEMON_STANDBY_MS : 60000;
+	return d->v.owner && (d->v.owner != d->v.leader || d->s.nr_volumes > 1) ? WATCH_MS :
+	       DAEMON_STANDBY_MS;
+}
+
 static void wait_until(struct daemon *d, u64 wake)
 {
 	struct pollfd p[] = {
@@ -75,7 +85,7 @@ static void wait_until(struct daemon *d, u64 wake)
 
 	/* No event says that a majority no longer answers, and none comes if the module hangs. */
 	if (d->v.state == SERVICE_IDLE)
-		most = 60000;
+		most = idle_ms(d);
 	else if (d->leads_until > now)
 		most = d->leads_until - now;
 	/* Nor does one say that a majority answers again, or that a notice counts. */
@@ -110,6 +120,7 @@ static int serve(struct daemon *d)
 		daemon_look(d);
 		if (go_on(d))
 			continue;
+		daemon_stand_by(d);
 		switch (service_decide(&d->v, now_ms(), &wake)) {
 		case SERVICE_WAIT:
 			daemon_tell_state(d);

@@ -3,6 +3,8 @@
 #include "service.h"
 
 #define OTHER_FIRST_MS	5000	/* for the preferred machine */
+#define COPY_FIRST_MS	1000	/* for machines with a good copy */
+#define FIRST_LEASE_MS	10000	/* for the notice to be committed */
 #define STUCK_MS	30000	/* for systemd and for those who use the filesystem */
 #define LOST_MS		5000	/* for those who use one that was lost, and get only errors */
 #define REST_MS		300000	/* after a failure */
@@ -19,6 +21,7 @@ static enum service_act at(u64 when, enum service_act act, u64 now, u64 *wake)
 
 static enum service_act decide_idle(const struct service_view *v, u64 now, u64 *wake)
 {
+	bool answers = v->owner && (v->owner == v->leader || v->held);
 	u64 when = v->changed_at;
 
 	if (v->ends)
@@ -27,19 +30,18 @@ static enum service_act decide_idle(const struct service_view *v, u64 now, u64 *
 	 * The machine with the service has lost only a further volume.  It cannot unmount that, and
 	 * so keeps the first one, until its I/O there fails.
 	 */
-	if (v->stray_at && v->owner && v->owner == v->leader && v->owner != v->self)
+	if (v->stray_at && answers && v->owner != v->self)
 		return at(v->stray_at + max(v->wait, v->granted), SERVICE_FENCE, now, wake);
 	/* If this node is the owner, somebody here uses the device for something else. */
-	if (!v->able || !v->leader || v->owner == v->self || (v->owner && v->owner == v->leader))
+	if (!v->able || !v->leader || v->owner == v->self || answers)
 		return SERVICE_WAIT;
-	/*
-	 * The owner does not lead, so it has fallen silent.  Its service may still run.  If it
-	 * returns, leadership returns to it, and changed_at starts over.
-	 */
+	/* The service of a silent owner may still run.  If it returns, changed_at starts over. */
 	if (v->owner)
 		when += max(v->wait, v->granted);
 	if (v->first_since)
 		when += OTHER_FIRST_MS;
+	if (v->remote)
+		when += COPY_FIRST_MS;
 	when = max(when, v->left_until);
 	return at(max(when, v->retry_at), SERVICE_CLAIM, now, wake);
 }
@@ -59,6 +61,8 @@ static enum service_act decide_lost(const struct service_view *v, u64 now, u64 *
 {
 	u64 pause = v->gone_at ? 0 : service_pause(v->ends ? 0 : v->granted);
 
+	if (v->unstarted && !v->gone_at && !v->ends)
+		pause = FIRST_LEASE_MS;
 	if (!v->kills)
 		return at(v->lost_at + pause, SERVICE_KILL, now, wake);
 	if ((v->kills < 2 || v->unheard) &&

@@ -35,7 +35,10 @@ enum service_act {
 /**
  * struct service_view - all that a decision depends on; times are in ms
  * @self, @leader, @owner: node ids; 0: none
- * @able: this member has data and a vote, and is complete
+ * @held: the leader says that the owner answers, and keeps the volume
+ * @able: this machine could take the service
+ * @remote: it is not preferred, and all its I/O would go to other machines
+ * @unstarted: the volume was just claimed, and the start waits for the first lease
  * @first_since: since when another machine, which is preferred, has been able to take the service;
  *	0: it is not
  * @back: return the service to that machine when it has been able for this long; 0: never
@@ -46,8 +49,8 @@ enum service_act {
  * @busy: the service is being stopped
  * @unheard: systemd has not confirmed that it stops the service
  * @kills: how often the processes were killed since the volume was lost, last at @killed_at
- * @changed_at: since when leader, term and owner have been the same
- * @stray_at: since when the owner of a further volume has not been its leader; 0: it is
+ * @changed_at: since when leader, term and owner have been the same, and not @held
+ * @stray_at: since when the owner of a further volume has been silent; 0: it is not
  * @lost_at: since when this machine cannot use the volume that it has; 0: it can
  * @gone_at: since when it is certain that this will not change, as after fencing; 0: it is not
  * @taken: another machine has the volume
@@ -62,7 +65,7 @@ enum service_act {
 struct service_view {
 	enum service_state state;
 	u32 self, leader, owner;
-	bool able;
+	bool held, able, remote, unstarted;
 	u64 first_since, back;
 	bool ends, broken, moves, unmounted, busy, unheard;
 	unsigned int kills;
@@ -135,7 +138,7 @@ struct service_units {
  * @volume: all volumes of the service; the first one is @name
  * @units: the units to start, separated by spaces
  * @layers: the units that make devices from the volumes, the lowest first
- * @prefer: node id of the preferred machine; 0: none
+ * @prefer: the preferred machine, see member_lasting_id(); 0: none
  * @back, @wait, @reboot: as in struct service_view
  * @unit: follows from the rest; service_load() or service_name_units() sets it
  */

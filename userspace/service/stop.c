@@ -235,6 +235,7 @@ static void stop_from(struct daemon *d, enum stop_step step)
 	d->v.unheard |= d->v.state == SERVICE_RUNS;
 	d->v.state = SERVICE_STOPS;
 	d->v.busy = true;
+	d->v.unstarted = false;
 	d->started = false;
 	service_permit(&d->s, false);
 	go_to(d, step);

@@ -43,17 +43,29 @@ static void member_read(struct nl_volume *vol, struct nl_member *m, struct raftb
 		f->troubles |= RAFTBLK_TROUBLE_LOST_LOG;
 }
 
+/* Could the owner be running the service?  On a client, that always gives a notice. */
+static bool owner_may_serve(struct nl_volume *vol)
+{
+	struct nl_client *client = list_find(vol->clients, id, vol->owner);
+	struct nl_member *member = member_find(vol, vol->owner);
+
+	if (vol->has.owner_holds)
+		return vol->owner_holds && (vol->owner_ready || member);
+	if (member)
+		return !facts_away(vol, member);
+	return vol->owner_ready && or_zero(client, connected);
+}
+
 /* The service runs where the volume is open.  Others know more only if the owner gives a notice. */
 static bool service_is_missing(struct nl_volume *vol)
 {
-	struct nl_member *owner = member_find(vol, vol->owner);
-
 	if (!vol->has.service)
 		return false;
 	/* "runs" includes a start that hangs. */
 	if (vol->has.owner_ready && !vol->owner_ready)
 		return true;
-	return strcmp(vol->service, "runs") && (!owner || owner->has.away || owner->self);
+	return strcmp(vol->service, "runs") &&
+	       (vol->owner == vol->node_id || !owner_may_serve(vol));
 }
 
 void facts_read(struct nl_volume *vol, struct raftblk_facts *f)

@@ -624,6 +624,20 @@ static void add_lost_writers(const struct view *v, struct health *h)
 	}
 }
 
+/* A service on one machine alone may be what the user wants, so this changes no grade. */
+static void add_standby(const struct view *v, struct health *h)
+{
+	if (volume_lacks_standby(v->vol)) {
+		add(h->why, "; no other machine could take the service");
+		add(more(h->next, "; "), "'raftblk service %s' on another machine says what it lacks",
+		    v->vol->name);
+	} else if (volume_service_needs_upgrade(v->vol)) {
+		add(h->why, "; this machine cannot take the service without a copy");
+		add(more(h->next, "; "), "run 'raftblk upgrade %s' on a member",
+		    v->vol->has.pool ? v->vol->pool : v->vol->name);
+	}
+}
+
 /* I/O goes on. */
 static void judge_working(const struct view *v, struct health *h)
 {
@@ -641,6 +655,7 @@ static void judge_working(const struct view *v, struct health *h)
 		judge_members(v, h);
 	add_fenced(h->why, v);
 	add_lost_writers(v, h);
+	add_standby(v, h);
 	if (v->facts.leaders_lost >= RAFTBLK_RESTLESS) {
 		add(h->why, "; leaders keep changing, and I/O pauses each time");
 		add(more(h->next, "; "), "check whether the network loses packets, or machines or disks "

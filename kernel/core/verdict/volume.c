@@ -59,12 +59,14 @@ static void judge_client(const struct raftblk_facts *f, const struct raftblk_gro
 			 struct raftblk_volume_verdict *v)
 {
 	struct raftblk_group_verdict *g = &v->group[0];
+	enum raftblk_cause own = f->removed ? RAFTBLK_CAUSE_REMOVED :
+				 f->fenced ? RAFTBLK_CAUSE_FENCED :
+				 f->no_service ? RAFTBLK_CAUSE_NO_SERVICE : RAFTBLK_CAUSE_NONE;
 
 	v->away = raftblk_facts_all(f) & ~raftblk_holders_answering(root, f->quorum);
 	raftblk_judge_group(f, v->away, root, g);
 	v->root.sound = g->good & ~g->cut;
-	conclude(&v->root, f->removed ? RAFTBLK_CAUSE_REMOVED :
-			   f->fenced ? RAFTBLK_CAUSE_FENCED : g->cause, group_margin(g, ~0U));
+	conclude(&v->root, min(own, g->cause), group_margin(g, ~0U));
 }
 
 void raftblk_judge_volume(const struct raftblk_facts *f, const struct raftblk_outside_facts *o,

@@ -48,6 +48,11 @@ void test_service_idle(void)
 	v.owner = 3;
 	check(decides("wait 2100", &v, 100) && decides("claim", &v, 2100),
 	      "service: a silent owner has time to stop");
+	v.held = true;
+	check(decides("wait", &v, 9999), "service: an owner that answers need not lead");
+	v.held = false;
+	v.remote = true;
+	check(decides("wait 3100", &v, 2100), "service: machines with a copy come first");
 	v.leader = 0;
 	check(decides("wait", &v, 9999), "service: nothing is claimed without a leader");
 	v.leader = 2;
@@ -80,6 +85,12 @@ void test_service_lost(void)
 				  .able = true, .wait = WAIT, .reboot = true };
 
 	check(decides("wait", &v, 9999), "service: it runs");
+	v.unstarted = true;
+	v.lost_at = 100;
+	check(decides("wait 10100", &v, 9999) && decides("kill", &v, 10100),
+	      "service: before its start, it waits longer for a lease");
+	v.unstarted = false;
+	v.lost_at = 0;
 	v.first_since = 5000;
 	check(decides("wait", &v, 9999), "service: it does not return by itself");
 	v.back = 6000;
