@@ -2,7 +2,7 @@
 /*
  * A service never runs twice.  Each program that has the device gives a notice, as 'raftblk serve'
  * does.  Its lease and its notice say how long it may run, and until then no other machine may get
- * the volume.  This file draws no random number.
+ * the volume.  With --service, owners are also cut off while the others try to take over.
  */
 #include "sim.h"
 
@@ -17,6 +17,8 @@ static struct service {
 	u64 token, lease, safe_until;
 	u32 wait_ms;
 } service[SIM_MACHINES];
+
+static bool is_cut;
 
 /* Not where a machine's memory is copied or set back, or where messages lie. */
 bool service_is_on(void)
@@ -104,7 +106,39 @@ static void daemon_step(struct event *ev)
 		raftblk_ini_give_notice(ini_of(front), node_now(front), &notice);
 	else if (n->opens)
 		raftblk_replica_give_notice(&front->rep, node_now(front), &notice);
+	else if (is_cut && !n->opening && !n->stopping)
+		user_open(n);
 	node_run(front);
+}
+
+static void owner_returns(struct event *ev)
+{
+	is_cut = false;
+	if (!sim.healing)
+		net_cut_off(ev->arg, ~0U, false);
+}
+
+/* It returns at about the time when its notice runs out.  The leader may hand over at once. */
+static void owner_is_cut(struct event *ev)
+{
+	struct node *n, *leader, *heir;
+
+	if (sim.healing)
+		return;
+	sim_post(ELECTION, owner_is_cut, NULL, NULL);
+	for_each_machine(n) {
+		const struct service *s = &service[n->slot];
+
+		if (is_cut || !n->up || !s->safe_until || s->lease < node_now(n) || chance(600))
+			continue;
+		is_cut = true;
+		net_cut_off(n, ~0U, true);
+		sim_post(s->wait_ms * MSEC + rnd(2 * ELECTION), owner_returns, NULL, n);
+		leader = leader_of(s->group);
+		heir = random_member(s->group);
+		if (node_is_at_work(leader) && heir && chance(500))
+			ask_transfer(leader, heir->id);
+	}
 }
 
 void service_start(void)
@@ -113,4 +147,6 @@ void service_start(void)
 
 	for_each_machine(n)
 		sim_post(n->slot * MSEC, daemon_step, n, NULL);
+	if (sim.service)
+		sim_post(ELECTION, owner_is_cut, NULL, NULL);
 }

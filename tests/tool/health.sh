@@ -139,6 +139,11 @@ judged "nobody has the volume for the service" "v.update(service='failed', owner
 judged "it is open here, but not for the service" "v['service'] = 'paused'" "$NOWHERE"
 judged "another machine has not started it yet" "v.update(service='waits', owner=2, owner_ready=False)" "$NOWHERE"
 judged "the service runs here" "v['service'] = 'runs'" "0 OK: any one of n1, n2 and n3 may fail. Next: ."
+judged "no machine stands by" "v.update(service='runs', owner_ready=True, owner_holds=True)" \
+	"0 OK: any one of n1, n2 and n3 may fail; no other machine could take the service. Next: 'raftblk service vol0' on another machine says what it lacks."
+ON_CLIENT="v.update(service='waits', owner=1000001, owner_ready=True, standby_ids=[1])"
+judged "it runs on a client" "$ON_CLIENT; v['owner_holds'] = True" "0 OK: any one of n1, n2 and n3 may fail. Next: ."
+judged "that client is silent" "$ON_CLIENT; v['owner_holds'] = False" "$NOWHERE"
 judged "it runs elsewhere" "v.update(service='waits', owner=2)" "0 OK: any one of n1, n2 and n3 may fail. Next: ."
 
 # Several writers, fences, and a machine without its disk

@@ -115,6 +115,45 @@ REPLICA_TEST(lease_given_up, "lease: none is granted after the next leader was t
 	check(raftblk_forward_hears(&W3->rep.ini) && raftblk_ini_lease(&W3->rep.ini) < now);
 }
 
+REPLICA_TEST(lease_replaced, "lease: none is granted while the next owner waits for its commit")
+{
+	start_upgraded(3, RAFTBLK_FEATURES);
+	disk_dies(W3);
+	serve(W3);
+	W3->cut = true;
+	pass(2 * WAIT);
+	W2->hold = BIT_ACT(LOG_WRITE);
+	claim(W1);
+	W3->cut = false;
+	pass(200);
+	check(W3->rep.ini.owner.token && W1->rep.track.writers.owner.node == 1);
+	check(raftblk_forward_hears(&W3->rep.ini) && raftblk_ini_lease(&W3->rep.ini) < now);
+	world_release(W2);
+}
+
+REPLICA_TEST(lease_late, "lease: a late answer makes it no longer")
+{
+	struct raftblk_wire_progress body;
+	struct raftblk_msg m = { RAFTBLK_MSG_PROGRESS, .body = &body, .body_bytes = sizeof(body) };
+	struct raftblk_initiator *ini = &W3->rep.ini;
+	struct raftblk_service news;
+
+	start_upgraded(3, RAFTBLK_FEATURES);
+	disk_dies(W3);
+	serve(W3);
+	W3->cut = true;
+	pass(500);
+	news = ini->owner.service;
+	news.as_of = now;
+	raftblk_service_encode(&news, &body.service);
+	raftblk_writer_encode(&ini->stream.row, &body.row);
+	pass(500);
+	m.from = 1;
+	m.term = ini->forward.term;
+	raftblk_ini_receive(ini, &m);
+	check(raftblk_ini_lease(ini) == news.as_of + news.lease_ns);
+}
+
 REPLICA_TEST(lease_standby, "lease: a standby counts until it falls silent, or its daemon does")
 {
 	struct raftblk_service news;

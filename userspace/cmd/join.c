@@ -354,7 +354,7 @@ const struct verb join_verb = {
 	"\n"
 	"--role voter     counts for majorities as soon as it has caught up (default)\n"
 	"--role learner   a copy that never votes, and that no write waits for. It can be\n"
-	"                 mounted there, but it runs no service\n"
+	"                 mounted there, but it takes no service\n"
 	"--role witness   votes and keeps the log, but has no data. With two other members,\n"
 	"                 the volume survives the loss of any one of the three. The device\n"
 	"                 cannot be opened there. DEV needs at least half the size of the\n"

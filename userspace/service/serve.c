@@ -64,13 +64,15 @@ static void end_children(struct daemon *d)
 			d->child = 0;
 }
 
-/* No event says that an owner has fallen silent, unless it led. */
+/*
+ * No event says that an owner has fallen silent, unless it led.  Nor does one say that a fenced
+ * device was closed, or that a client has learned of an upgrade.
+ */
 static u64 idle_ms(const struct daemon *d)
 {
-	if (!d->held->leases)
-		return d->unable[0] || d->busy_volume ? DAEMON_STANDBY_MS : 60000;
-	return d->v.owner && (d->v.owner != d->v.leader || d->s.nr_volumes > 1) ? WATCH_MS :
-	       DAEMON_STANDBY_MS;
+	bool watches = d->v.owner && (d->v.owner != d->v.leader || d->s.nr_volumes > 1);
+
+	return d->held->leases && (watches || d->held->open) ? WATCH_MS : DAEMON_STANDBY_MS;
 }
 
 static void wait_until(struct daemon *d, u64 wake)

@@ -27,7 +27,7 @@ static void tell_role(struct raftblk_replica *rep)
 	rep->told.leader = r->leader;
 	if (raft_leads(r) && !rep->told.leads) {
 		rep->told.lead_since = rep->now;
-		raftblk_leases_inherit(rep);
+		raftblk_leases_begin(rep);
 	}
 	rep->told.leads = raft_leads(r);
 }

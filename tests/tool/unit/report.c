@@ -416,6 +416,25 @@ static void test_unread(void)
 	     "!member replace");
 }
 
+static void test_service(void)
+{
+	begin(3);
+	add_up("ok", "none", "");
+	field_set(r->pool.up, owner_ready, true);
+	field_set(r->pool.up, owner_holds, true);
+	says("a service has no standby", "tank OK", "no other machine could take the service");
+	begin(3);
+	add_up("ok", "none", "");
+	field_set_text(r->pool.up, service, "waits");
+	field_set_text(r->pool.up, client_name, "n1");
+	field_set(r->pool.up, features, RAFTBLK_FEATURE_CLIENTS);
+	says("a standby without a copy needs the upgrade", "tank OK", "'raftblk upgrade tank'");
+	begin(3);
+	goes_away(3, MINUTE);
+	add_up("degraded", "no-service", "");
+	says("a lost machine does not hide a lost service", "tank DEGRADED", "the service runs nowhere");
+}
+
 void test_report(void)
 {
 	test_well();
@@ -429,6 +448,7 @@ void test_report(void)
 	test_unfinished();
 	test_here();
 	test_dead_device();
+	test_service();
 	test_unread();
 	report_free(r);
 	r = NULL;

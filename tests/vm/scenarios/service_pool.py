@@ -70,7 +70,7 @@ def disk_dies(lab, beats):
     lab.say('the disk of n1 dies')
     n1.run('for name in $(dmsetup ls | grep -o "^[^[:space:]]*\\(_tdata\\|-root\\)"); do '
            'dmsetup wipe_table --noudevsync --nolockfs $name; done; cp /srv/a /srv/b; sync /srv/b /srv')
-    lab.wait(lambda: n1.status('db')['diskless'], 30, 'the copy to stop', every=2)
+    lab.wait(lambda: n1.status('db')['owner'] == 2000001, 30, 'the device to move', every=2)
     lab.sleep(5)
     expect('the process', process_of(n1, 'beat'), before)
     moved = n1.raftblk('service', 'move', 'db', timeout=120)
@@ -90,7 +90,8 @@ def disk_dies(lab, beats):
 
 
 def run(lab):
-    lab.allow(*LOST_SAYS, r'has stopped', r'go on without its disk', r'device-mapper: thin')
+    lab.allow(*LOST_SAYS, r'has stopped', r'go on without its disk', r'device-mapper: thin',
+              r'failed: error 5', r'could not be repaired', r'may have lost data')
     form(lab)
     beats = Beats(lab)
     for number in 1, 4:

@@ -153,7 +153,7 @@ bool raftblk_heir_is_awaited(struct raftblk_replica *rep, const struct raftblk_w
 
 /* lease.c */
 /* This member has just begun to lead. */
-void raftblk_leases_inherit(struct raftblk_replica *rep);
+void raftblk_leases_begin(struct raftblk_replica *rep);
 /* Renew the lease of this member while it leads, and shorten it when that ends. */
 void raftblk_own_lease_step(struct raftblk_replica *rep);
 /* Add a struct raftblk_service to the PROGRESS @m. */

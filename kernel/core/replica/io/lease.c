@@ -27,11 +27,11 @@ static bool owner_led_last(const struct raftblk_replica *rep)
 }
 
 /* A leader that steps down can shorten its own lease, but not one that it has granted. */
-void raftblk_leases_inherit(struct raftblk_replica *rep)
+void raftblk_leases_begin(struct raftblk_replica *rep)
 {
-	rep->leases = (struct raftblk_leases){ .inherited = rep->now };
+	rep->leases = (struct raftblk_leases){ .earlier = rep->now };
 	if (raftblk_ini_has_leases(&rep->ini) && !owner_led_last(rep))
-		rep->leases.inherited += rep->raft.params.withhold_ns;
+		rep->leases.earlier += rep->raft.params.withhold_ns;
 }
 
 /* ---- granting ---- */
@@ -108,7 +108,7 @@ static bool has_granted(const struct raftblk_replica *rep)
 
 static bool has_waited(struct raftblk_replica *rep, u64 wait_ns)
 {
-	u64 from = max(rep->leases.inherited, has_granted(rep) ? rep->leases.granted : 0);
+	u64 from = max(rep->leases.earlier, has_granted(rep) ? rep->leases.granted : 0);
 
 	return rep->told.leads && raftblk_due(rep, from + wait_ns);
 }

@@ -47,13 +47,13 @@ struct raftblk_near {
 
 /**
  * struct raftblk_leases - leader: from when on the time of the owner's notice counts
- * @inherited: for the leases of earlier leaders
+ * @earlier: for the leases of earlier leaders
  * @granted: for those of this leader.  The last one was for @token
  * @given_up: the next leader may have been told that the owner with this token is gone
  * @own: this member holds a lease that it has granted itself
  */
 struct raftblk_leases {
-	u64 inherited;
+	u64 earlier;
 	u64 granted;
 	u64 token;
 	u64 given_up;
