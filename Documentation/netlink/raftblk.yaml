@@ -1152,7 +1152,9 @@ attribute-sets:
         name: standby
         value: 103
         type: u8
-        doc: 1 tells the leader for the next 20 s that this node would take the service; 0 ends that.
+        doc: >-
+          1 tells the leader for the next 20 s that this node would take the service; 0 ends that.
+          The state has it while it is 1.
         checks:
           max: 1
   -
@@ -2232,6 +2234,7 @@ operations:
             - lease-until
             - owner-holds
             - standby-id
+            - standby
             - election
             - features
             - offered-features

@@ -43,12 +43,14 @@ static void member_read(struct nl_volume *vol, struct nl_member *m, struct raftb
 		f->troubles |= RAFTBLK_TROUBLE_LOST_LOG;
 }
 
-/* Could the owner be running the service?  On a client, that always gives a notice. */
+/* Is the owner another machine that may run the service?  A client would have given a notice. */
 static bool owner_may_serve(struct nl_volume *vol)
 {
 	struct nl_client *client = list_find(vol->clients, id, vol->owner);
 	struct nl_member *member = member_find(vol, vol->owner);
 
+	if (member ? member->self : vol->owner == vol->node_id)
+		return false;
 	if (vol->has.owner_holds)
 		return vol->owner_holds && (vol->owner_ready || member);
 	if (member)
@@ -64,8 +66,7 @@ static bool service_is_missing(struct nl_volume *vol)
 	/* "runs" includes a start that hangs. */
 	if (vol->has.owner_ready && !vol->owner_ready)
 		return true;
-	return strcmp(vol->service, "runs") &&
-	       (vol->owner == vol->node_id || !owner_may_serve(vol));
+	return strcmp(vol->service, "runs") && !owner_may_serve(vol);
 }
 
 void facts_read(struct nl_volume *vol, struct raftblk_facts *f)

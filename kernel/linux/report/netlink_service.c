@@ -52,6 +52,8 @@ int raftblk_put_service(struct sk_buff *skb, struct raftblk_group *grp)
 		raftblk_replica_service(raftblk_replica_of(grp->ini), &own);
 		news = &own;
 	}
+	if (raftblk_ini_stands_by(grp->ini) && nla_put_u8(skb, RAFTBLK_A_VOLUME_STANDBY, 1))
+		return -EMSGSIZE;
 	return put_notice(skb, grp, news) ?: put_lease(skb, grp->ini) ?:
 	       news ? put_news(skb, news) : 0;
 }

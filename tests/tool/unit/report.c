@@ -427,6 +427,7 @@ static void test_service(void)
 	add_up("ok", "none", "");
 	field_set_text(r->pool.up, service, "waits");
 	field_set_text(r->pool.up, client_name, "n1");
+	field_set(r->pool.up, bare, false);
 	field_set(r->pool.up, features, RAFTBLK_FEATURE_CLIENTS);
 	says("a standby without a copy needs the upgrade", "tank OK", "'raftblk upgrade tank'");
 	begin(3);
