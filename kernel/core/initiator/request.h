@@ -107,8 +107,8 @@ struct raftblk_req {
 /**
  * struct raftblk_open - a request to open the device for writing; ends with RAFTBLK_ACT_OPENED
  * @deadline: when to give up, 0: never
- * @wary: the opener needs leadership or a lease, as a service does.  End with -EBUSY if a node becomes
- *	the owner meanwhile, and then falls silent
+ * @wary: the opener needs leadership or a lease, as a service does.  End with -EBUSY if a node
+ *	becomes the owner meanwhile, and then falls silent
  * @status: the result: 0; -EBUSY: another node, @owner, has the device open and can be reached;
  *	-ETIMEDOUT: @deadline has passed; -EPERM: this member is a witness, is banned or has left
  *	the volume; the opener needs leadership, but this member has no vote or the volume is

@@ -338,7 +338,7 @@ static int set_rates(struct genl_info *info, u64 *rate_min, u64 *rate_max)
 }
 
 static const struct raftblk_reason notice_error[] = {
-	{ -EOPNOTSUPP, "this needs the feature 'sections', and on a client 'devices' and a time; run 'raftblk upgrade'" },
+	{ -EOPNOTSUPP, "this needs 'raftblk upgrade', and on a client an owner-wait above 0" },
 	{ -EPERM, "this machine does not have the volume open for writing" },
 	{ -EAGAIN, "this member does not lead, or an earlier change is not applied yet; try again" },
 	{ 0, NULL }

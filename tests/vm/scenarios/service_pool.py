@@ -69,7 +69,8 @@ def disk_dies(lab, beats):
     before = process_of(n1, 'beat')
     lab.say('the disk of n1 dies')
     n1.run('for name in $(dmsetup ls | grep -o "^[^[:space:]]*\\(_tdata\\|-root\\)"); do '
-           'dmsetup wipe_table --noudevsync --nolockfs $name; done; cp /srv/a /srv/b; sync /srv/b /srv')
+           'dmsetup wipe_table --noudevsync --nolockfs $name; done; '
+           'cp /srv/a /srv/b; sync /srv/b /srv')
     lab.wait(lambda: n1.status('db')['owner'] == 2000001, 30, 'the device to move', every=2)
     lab.sleep(5)
     expect('the process', process_of(n1, 'beat'), before)
