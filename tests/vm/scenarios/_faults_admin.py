@@ -16,7 +16,7 @@ class Admin:
     """said: what the tool has told him in this round"""
 
     def __init__(self, r):
-        self.r, self.site, self.lab = r, r.site, r.lab
+        self.r, self.site, self.lab, self.nodes = r, r.site, r.lab, r.site.nodes
         self.said = ''
         self._news = {}         # machine: what its last `up` has said
         self._last = {}
@@ -68,8 +68,8 @@ class Admin:
     def mend(self):
         """Return when the job has ended, and each machine says OK."""
         r = self.r
-        each([node for node in self.lab if not node.alive() or node in r.stopped], self._start)
-        nodes = sorted(self.lab, key=lambda node: node is not r.victim)
+        each([node for node in self.nodes if not node.alive() or node in r.stopped], self._start)
+        nodes = sorted(self.nodes, key=lambda node: node is not r.victim)
 
         def is_well():
             for node in nodes:
@@ -161,7 +161,6 @@ class Admin:
         """pool.md.  Then the fault ends."""
         if not self.r.after_advice:
             return False
-        self._unmount()
         for _, command in commands('A full thin pool', _pool.PAGE):
             self.type(node, command)
         self.r.after_advice()
@@ -182,10 +181,10 @@ class Admin:
         if self._has_restored or self.r.has_lost_one:
             return False
         home = self.site.state.one.home
-        one, home = self._detach_one([node for node in self.lab if node.number != home])
+        one, home = self._detach_one([node for node in self.nodes if node.number != home])
         self.type(home, f'raftblk rescue {one.path} --force --yes')
         one.rescues += 1
-        self.site.attach(one, self.lab)
+        self.site.attach(one, self.nodes)
         home.run(['blkdiscard', '--force', '--zeroout', self.site.device(one, home)], timeout=120)
         self._restore(one, one.saved, home)
         return True
@@ -205,7 +204,7 @@ class Admin:
         """Status also says this of a copy that will start again."""
         if not self.r.has_lost_one:
             return False
-        old, home = self._detach_one(self.lab)
+        old, home = self._detach_one(self.nodes)
         self.type(home, f'raftblk delete {old.path} --yes --force')
         new = self.site.make_one(home)
         new.record, new.saved = old.record, old.saved

@@ -7,6 +7,7 @@ import struct
 from rblab import paths
 from rblab.agent import TimedOut
 
+import _faults_spares
 from _common import each, expect
 from _faults_site import SIZES, copy_disk
 from _lvm import HEADER, LABEL, read_sector, text_sectors, write_sector
@@ -232,6 +233,7 @@ def lvm_sector(r):
 def thin_pool_fills(r):
     """Another thin volume takes the room, and is removed at the end.  dm-thin waits less long."""
     lvm = 'DM_DISABLE_UDEV=1 lvm'
+    r.write_on_victim()
     r.get_busy()
     r.victim.run('echo 2 >/sys/module/dm_thin_pool/parameters/no_space_timeout; '
                  f'{lvm} lvcreate --name filler --virtualsize 1G --thinpool {GROUP}/{POOL}-thin',
@@ -241,7 +243,7 @@ def thin_pool_fills(r):
     expect(f'the thin pool is full ({said.err})', 'No space left' in said.err)
     for volume in r.site.state.db, r.site.state.one:
         r.write_new_place(volume)
-    r.must_hear('100 % full')
+    r.must_hear('(99|100) % full')      # A job that has failed gives a few blocks back.
     r.after_advice = lambda: r.victim.run(f'{lvm} lvremove --yes {GROUP}/filler', timeout=120)
 
 
@@ -262,7 +264,7 @@ def older_image(r):
 
 
 def power_cut(r):
-    nodes = list(r.lab) if r.random.random() < 0.25 else [r.victim]
+    nodes = r.site.nodes if r.random.random() < 0.25 else [r.victim]
     each(nodes, r.site.keep_system)
     r.get_busy()
     r.lab.sleep(r.random.random() * 3)
@@ -284,4 +286,8 @@ KINDS = {
     'catalog': catalog_record,
     'older-image': older_image,
     'power-cut': power_cut,
+    'dead-disk': _faults_spares.disk_dies,
+    'cut-off': _faults_spares.cut_off,
+    'move': _faults_spares.copy_moves,
+    'copies': _faults_spares.count_changes,
 }

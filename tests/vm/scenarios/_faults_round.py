@@ -26,7 +26,7 @@ class Round:
 
     def __init__(self, site, random, work):
         self.site, self.lab, self.random = site, site.lab, random
-        state, nodes = site.state, list(site.lab)
+        state, nodes = site.state, site.nodes
         self.victim = random.choice([*nodes, self.lab.node(state.one.home)])
         self.writes_on = {volume.name: random.choice(nodes) for volume in (state.db, state.one)}
         self.admin = Admin(self)
@@ -39,7 +39,7 @@ class Round:
         self._reads = []        # (volume, where, what was acknowledged before, bytes)
         self._words = None
         self._job_is_judged = False
-        self._is_busy = False
+        self._is_busy = self._stays_open = False
 
     # -- for the faults --
 
@@ -54,11 +54,19 @@ class Round:
     def _is_home(self):
         return self.site.state.one.home == self.victim.number
 
+    def write_on_victim(self):
+        """The writer of db will run there, and keep its device open until the pool is well."""
+        self.writes_on[self.site.state.db.name] = self.victim
+        self._stays_open = True
+
     def get_busy(self):
         """Start the writers, and perhaps a job."""
         self.start_writers()
+        self.perhaps_start_job()
+
+    def perhaps_start_job(self):
         if self._work and self.random.random() < 0.4:
-            self.start_job(self.random.choice(list(self.lab)))
+            self.start_job(self.random.choice(self.site.nodes))
 
     def start_writers(self):
         state = self.site.state
@@ -124,10 +132,10 @@ class Round:
             volume.record.moment(mark).judge(where, data)
         self._reads = []
 
-    def _read(self):
+    def read(self):
         """Before any repair.  Only the volume with one copy may give errors."""
         state = self.site.state
-        running = [node for node in self.lab if node not in self.stopped]
+        running = [node for node in self.site.nodes if node not in self.stopped]
         if not running:
             return
         node = self.victim if self.victim in running else self.random.choice(running)
@@ -140,7 +148,7 @@ class Round:
                 where = f'{volume.name} on {node.name}, before the repair'
                 self._reads.append((volume, where, mark, data))
 
-    def _db_goes_on(self):
+    def db_goes_on(self):
         db = self.site.state.db
         if self.writes_on[db.name] in self.stopped:
             return
@@ -156,12 +164,15 @@ class Round:
 
     def finish(self):
         site, state = self.site, self.site.state
-        self._db_goes_on()
-        self._read()
-        self._tell_writers_to_end()
+        self.db_goes_on()
+        self.read()
+        if not self._stays_open:
+            self._tell_writers_to_end()
         if self._words:
             self.lab.wait(self._hears, 30, f'{self.victim.name} to say {self._words!r}', every=5)
         self.admin.mend()
+        if self._stays_open:
+            self.db_goes_on()
         self.end_writers()
         self.judge_job()
         expect('status says OK without the only copy', self.has_lost_one, False)

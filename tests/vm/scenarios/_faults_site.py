@@ -66,8 +66,11 @@ def copy_disk(source, target):
 
 
 class Site:
+    """nodes: the three machines of the pool.  spares: the others, which are off between faults"""
+
     def __init__(self, lab):
         self.lab = lab
+        self.nodes, self.spares = lab.nodes[:3], lab.nodes[3:]
         self.state = State()
         self.backups = f'{lab.state}/backups'
         self.images = {}        # machine: [(file, State)], the older images of its disk
@@ -79,11 +82,13 @@ class Site:
 
     def form(self):
         """The thin pools are small, so they fill fast.  The groups have room for repairs."""
-        n1, n2 = _pool.form(self.lab, size='112M'), self.lab.node(2)
-        each(self.lab, lambda node: node.run(f'lvm pvresize {node.device}', timeout=120))
+        for node in self.spares:
+            node.kill()
+        n1, n2 = _pool.form(self.lab, [1, 2, 3], size='112M'), self.lab.node(2)
+        each(self.nodes, lambda node: node.run(f'lvm pvresize {node.device}', timeout=120))
         _pool.create(n1, 'db', *SIZES)
         self.state.db = Volume('db', Record())
-        self.attach(self.state.db, self.lab)
+        self.attach(self.state.db, self.nodes)
         self.make_one(n2)
         for volume in self.state.volumes():
             self.fill_log(volume, n2)
@@ -111,12 +116,12 @@ class Site:
 
     def save(self):
         """Keep all as it is now, for reset()."""
-        each(self.lab, self.keep_system)
-        for node in self.lab:
+        each(self.nodes, self.keep_system)
+        for node in self.nodes:
             node.pause()
-        for node in self.lab:
+        for node in self.nodes:
             self.take_image(node)
-        for node in self.lab:
+        for node in self.nodes:
             node.resume()
         shutil.copytree(self.backups, f'{self.backups}.first')
         self._first = dict(self._system)
@@ -124,6 +129,7 @@ class Site:
     def reset(self):
         """The machines are off afterwards."""
         self.lab.kill()
+        self.lab.heal()
         for node, images in self.images.items():
             del images[1:]
             copy_disk(images[0][0], node.disk_path)
@@ -156,7 +162,7 @@ class Site:
         _pool.create(node, name, *SIZES, '--copies', '1')
         home, = _pool.places(node)[name]
         one = Volume(name, Record(), home)
-        self.attach(one, self.lab)
+        self.attach(one, self.nodes)
         self.lab.node(home).raftblk('set', one.path, 'io-timeout=15s')
         self.state.one = one
         return one
@@ -190,12 +196,13 @@ class Site:
         volume.record.judge(f'{volume.name} on {node.name}', self.read(volume, node, whole=whole))
 
     def judge_copy(self, volume, node, whole):
-        """A device that has come before the copy reads from other machines, so get a new one."""
+        """A device that is a client may read from other machines, so judge a new one too."""
         def is_own():
             found = self._devices[node][volume.name]
-            return 'path' in found and not found['diskless']
+            return found['node_id'] < _pool.MACHINE_IDS and not found['diskless']
 
         if not is_own():
+            self.judge(volume, node)
             node.raftblk('detach', volume.path, timeout=120)
             self.attach(volume, [node])
             expect(f'{node.name} reads {volume.name} from its own copy', is_own())
@@ -203,7 +210,7 @@ class Site:
 
     def judge_all(self, victim):
         """Each machine has said OK.  What was never written is read only on the victim."""
-        for node in self.lab:
+        for node in self.nodes:
             catalog = self._devices[node][POOL]['catalog']
             expect(f'the volumes that {node.name} lists',
                    sorted(one['name'] for one in catalog['volumes'] if one['state'] != 'deleted'),

@@ -11,6 +11,7 @@ from _shards import GROUP, logical_volumes
 POOL = 'tank'
 OWN = {f'{POOL}-root', f'{POOL}-thin'}
 PAGE = 'pool.md'
+MACHINE_IDS = 2000000       # a device that is a client has this node id, plus its machine's
 SMALL = ('--size', '8M', '--log-size', '4M')
 # What the kernel says when a copy has moved or a machine was removed, and after a verify.
 SAYS = (*_shards.REMOVED_SAYS, r'^raftblk.*: verify has ended: 0 blocks differed',
@@ -126,6 +127,12 @@ def voters(node, name):
     """The machines whose copies vote, as a machine with a copy or the device knows them"""
     return sorted(member['machine'] for member in node.status(f'{POOL}/{name}')['members']
                   if member['part'] == 'voter')
+
+
+def sectors_read(node, name):
+    """From this machine's copy"""
+    return int(node.run(f'cat /sys/dev/block/$(dmsetup info -c --noheadings -o major,minor '
+                        f'/dev/mapper/{GROUP}-{POOL}--{name}--*)/stat').out.split()[2])
 
 
 def catalog(node):

@@ -7,7 +7,7 @@ from rblab.oracle import Oracle
 
 import _pool
 from _common import expect
-from _pool import POOL, SMALL, attach
+from _pool import MACHINE_IDS, POOL, SMALL, attach, sectors_read
 from _shards import GROUP
 
 LAB = {'nodes': 3, 'disk': '256M', 'mem': 384, 'slow': 2}
@@ -15,7 +15,6 @@ TIMEOUT = 1200
 LONG = True
 DEBUG = True
 
-MACHINE_IDS = 2000000
 SAYS = (r'^raftblk\d+ \(tank/\w+\): (\w+ on \S+ failed|this copy has stopped|reads and writes on '
         r'this machine go on|\S+ has not answered|.* does not answer|no majority answers)',
         r'I/O error,? (on )?dev raftblk', r'cached writes? may be lost',
@@ -56,11 +55,6 @@ class Load:
             expect(f'the reader has had no error ({self.reader.err})', not self.reader.ended())
             self.reader.kill()
         self.oracle.verify(self.node)
-
-
-def sectors_read(node, name):
-    return int(node.run(f'cat /sys/dev/block/$(dmsetup info -c --noheadings -o major,minor '
-                        f'/dev/mapper/{GROUP}-{POOL}--{name}--*)/stat').out.split()[2])
 
 
 def copy_fails(lab):

@@ -26,7 +26,7 @@ from _faults_site import Site
 from _snapshots import listed
 
 # With slower clocks, heartbeats and writers leave more of an emulated processor to LVM.
-LAB = {'nodes': 3, 'disk': '256M', 'mem': 384, 'slow': 3}
+LAB = {'nodes': 5, 'disk': '256M', 'mem': 384, 'slow': 3}
 TIMEOUT = 5400
 LONG = True
 DEBUG = True
@@ -85,7 +85,7 @@ def run_seed(site, seed, faults, kinds, work):
         tally[kind] += 1
         if r.job:
             tally[f'{r.job.kind} that {"failed" if r.job.failure() else "succeeded"}'] += 1
-        node = chance.choice(list(lab))
+        node = chance.choice(site.nodes)
         site.take_image(node)
         node.resume()
     judge_snapshot(site)

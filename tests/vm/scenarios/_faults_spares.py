@@ -1,0 +1,122 @@
+# SPDX-License-Identifier: GPL-2.0
+"""For pool_faults: the faults that need more than three machines.  The victim writes to db."""
+
+import contextlib
+import os
+
+import _pool
+from _common import expect
+from _pool import POOL
+from _snapshots import listed
+
+
+def other_machine(r):
+    return next(node for node in r.site.nodes if node is not r.victim)
+
+
+def machine_ids(nodes):
+    """A spare has a new one each time."""
+    return sorted(node.status(POOL)['node_id'] if node.number > 3 else node.number
+                  for node in nodes)
+
+
+def expect_voters(r, nodes):
+    expect('the machines whose copies of db vote', _pool.voters(other_machine(r), 'db'),
+           machine_ids(nodes))
+
+
+def without_victim(r, spare):
+    return {*r.site.nodes, spare} - {r.victim}
+
+
+@contextlib.contextmanager
+def spares(r, count):
+    """They join with blank disks.  At the end they give their copies back, and are removed."""
+    nodes, member = r.site.spares[:count], other_machine(r)
+    for node in nodes:
+        node.disks[0].create(r.lab.about['disk'])
+        node.start()
+    _pool.prepare(r.lab, nodes)
+    for node in nodes:
+        _pool.join(node, member)
+    r.lab.wait(lambda: all(machine['size'] for machine in _pool.catalog(member)['machines']), 30,
+               'the spares to report their room', every=3)
+    r.write_on_victim()
+    yield nodes
+    r.admin.mend()
+    for node in nodes:
+        r.admin.type(member, f'raftblk balance {POOL} --drain {node.name}')
+        r.admin.type(member, f'raftblk member remove {POOL} {node.name} --yes')
+        node.kill()
+    expect_voters(r, r.site.nodes)
+
+
+def await_replacement(r, spare):
+    member, voters = other_machine(r), machine_ids(without_victim(r, spare))
+    r.admin.type(member, f'raftblk set {POOL} replace-after=10s')
+    r.lab.wait(lambda: _pool.voters(member, 'db') == voters, 40, 'the copy to be replaced', every=5)
+    r.admin.type(member, f'raftblk set {POOL} replace-after=2h')
+    expect('status names the victim', r.victim.name in r.admin.look(member))
+
+
+def disk_dies(r):
+    """It works again after a restart, as if its controller had failed."""
+    with spares(r, 1) as (spare,):
+        r.get_busy()
+        r.victim.disks[0].ask(f'fail 0 {os.path.getsize(r.victim.disk_path)} rwf')
+        await_replacement(r, spare)
+        r.db_goes_on()
+        r.read()
+        r.end_writers()
+        r.site.keep_system(r.victim)
+        r.cut([r.victim])
+
+
+def cut_off(r):
+    with spares(r, 1) as (spare,):
+        r.get_busy()
+        r.lab.partition([node.number for node in without_victim(r, spare)])
+        await_replacement(r, spare)
+        r.lab.heal()
+        r.db_goes_on()
+
+
+def order(r, command):
+    """A job begins after the order, because a snapshot that is being taken holds the copies."""
+    node = r.random.choice(r.site.nodes)
+    r.start_writers()
+    r.lab.say(f'{node.name}# {command}')
+    running = node.spawn(command)
+    r.lab.wait(lambda: running.ended() or len(_pool.places(node)['db']) > 3, 30, 'the order',
+               every=2)
+    r.perhaps_start_job()
+    running.wait(300 * r.lab.patience(), check=True)
+    r.db_goes_on()
+    r.admin.mend()
+
+
+def release_copy(r):
+    """placement.md: a copy stays on the last machine that has one of its snapshots."""
+    state = r.site.state
+    if state.snapshot and set(listed(r.victim)[f'db@{state.snapshot[0]}']) <= {r.victim.number}:
+        r.admin.type(r.victim, f'raftblk snapshot delete {POOL}/db@{state.snapshot[0]}')
+        state.snapshot = ()
+
+
+def copy_moves(r):
+    release_copy(r)
+    with spares(r, 1) as (spare,):
+        order(r, f'raftblk balance {POOL}/db --from {r.victim.name} --to {spare.name}')
+        expect_voters(r, without_victim(r, spare))
+        r.read()
+        r.admin.type(spare, f'raftblk balance {POOL}/db --from {spare.name} --to {r.victim.name}')
+        expect_voters(r, r.site.nodes)
+
+
+def count_changes(r):
+    """The spares have not attached db, so their copies go."""
+    with spares(r, 2):
+        order(r, f'raftblk set {POOL}/db copies=5')
+        expect_voters(r, r.lab)
+        r.admin.type(r.victim, f'raftblk set {POOL}/db copies=3 --yes')
+        expect_voters(r, r.site.nodes)
