@@ -175,6 +175,19 @@ REPLICA_TEST(batch_waits, "entries wait to be applied until no more come, even i
 	check(W1->data[10 * 512] == 6);
 }
 
+REPLICA_TEST(catalog_at_once, "the root of a pool has applied an open when its writer looks")
+{
+	static struct raftblk_open open;
+
+	waiting();
+	raftblk_super_make_pool(&W1->rep.super);
+	write_ok(10, 1, 1);
+	raftblk_ini_close(&W1->rep.ini, now);
+	world_run(W1);
+	check(open_now(W1, &open) == 0);
+	check(W1->rep.applied.index >= W1->rep.ini.owner.token);
+}
+
 REPLICA_TEST(read_needs_apply, "a read of more pieces than it has room for ends the gathering")
 {
 	struct raftblk_req *req;

@@ -28,10 +28,14 @@ static bool is_full(const struct raftblk_replica *rep, u32 nr)
 	       ap->limit >= ap->next + min(RAFTBLK_APPLY_BATCH, rep->log.max_entries / 8);
 }
 
-/* Does somebody wait for entries to be applied, or will somebody do so soon? */
+/*
+ * Does somebody wait for entries to be applied, or will somebody do so soon?  A pool's catalog is
+ * open only for a moment, and its writer trusts the list of machines only if its open is applied.
+ */
 static bool is_awaited(const struct raftblk_replica *rep)
 {
 	return raftblk_replica_is_witness(rep) || rep->raft.incomplete ||
+	       raftblk_super_is_pool(&rep->super) ||
 	       rep->applied.index < max(rep->track.replay_end, rep->apply.urgent) ||
 	       rep->now < rep->apply.hurry_until || rep->apply.users->wait(rep);
 }
