@@ -23,6 +23,7 @@ void daemon_release(struct daemon *d)
 			close(d->held[i].fd);
 		d->held[i].fd = -1;
 		d->held[i].lease_until = 0;
+		d->held[i].notice_ms = 0;
 		d->held[i].asked = false;
 	}
 }

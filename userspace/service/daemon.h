@@ -32,13 +32,14 @@ enum stop_step {
  * @open: something on this machine has it open for writing, even if that right was lost
  * @leases: see volume_has_leases(); @asked: this process has asked for them
  * @lease_until: the end of this machine's lease, in ns of nl_now(); 0: it has none
+ * @notice_ms: the time of the notice that this machine has applied as the leader; or 0
  * @owes_notice: the other members do not know yet what they should
  */
 struct held {
 	char device[64];
 	int fd;
 	bool stored, open, leases, asked, owes_notice;
-	u64 lease_until;
+	u64 lease_until, notice_ms;
 };
 
 /**

@@ -143,6 +143,19 @@ static bool has_token(const struct held *h, const struct nl_volume *vol)
 	return vol->has.lease_until || (vol->has.pool && h->lease_until > nl_now());
 }
 
+/*
+ * A leader knows its notice only from its log.  When its device moves to a client, the module shows
+ * no notice until another leader answers.  But the notice lasts as long as the token.
+ */
+static u64 notice_time(struct held *h, const struct nl_volume *vol)
+{
+	if (h->fd < 0 || !has_token(h, vol))
+		h->notice_ms = 0;
+	else if (vol->leads_until && vol->owner == vol->node_id)
+		h->notice_ms = vol->owner_wait;
+	return vol->has.owner_wait ? vol->owner_wait : h->notice_ms;
+}
+
 static bool owes_notice(const struct daemon *d, unsigned int i, const struct nl_volume *vol)
 {
 	u64 wait = i ? SERVICE_WAIT_MS : min(d->s.wait, (u64)RAFTBLK_NOTICE_WAIT_MAX);
@@ -165,7 +178,7 @@ static void look_at_owner(struct daemon *d, struct nl_volume *vol, u64 now)
 	v->leader = leader;
 	service_see_owner(v, owner);
 	v->held = vol->owner_holds;
-	v->granted = vol->owner_wait;
+	v->granted = notice_time(d->held, vol);
 	d->term = term;
 	d->may_notice = vol->features & RAFTBLK_FEATURE_SECTIONS;
 	/* While the service runs, nothing may wait for a disk. */
@@ -231,6 +244,11 @@ void daemon_look(struct daemon *d)
 		struct nl_volume *vol __put = NULL;
 		int err = nl_get(&d->nl, d->s.volume[i], &vol);
 
+		/* The device has left this copy while the module was answering. */
+		if (!err && vol->bare) {
+			spec_put(vol);
+			err = nl_get(&d->nl, d->s.volume[i], &vol);
+		}
 		if (err)
 			vol = spec_new(&spec_set_volume);
 		if (!i)
