@@ -143,6 +143,9 @@ judged "no machine stands by" "v.update(service='runs', owner_ready=True, owner_
 	"0 OK: any one of n1, n2 and n3 may fail; no other machine could take the service. Next: 'raftblk service vol0' on another machine says what it lacks."
 ON_CLIENT="v.update(service='waits', owner=1000001, owner_ready=True, standby_ids=[1])"
 judged "it runs on a client" "$ON_CLIENT; v['owner_holds'] = True" "0 OK: any one of n1, n2 and n3 may fail. Next: ."
+judged "it runs on a member without a disk" \
+	"v.update(service='paused', owner=3, owner_ready=True, features=['devices'], offered_features=['devices']); m[2].update(away=9000, connected_control=True)" \
+	"11 DEGRADED: n3 away since 12:29; $RISK. Next: start n3 (or repair its network); if it is gone for good, run 'raftblk member replace vol0 3'."
 judged "that client is silent" "$ON_CLIENT; v['owner_holds'] = False" "$NOWHERE"
 judged "it runs elsewhere" "v.update(service='waits', owner=2)" "0 OK: any one of n1, n2 and n3 may fail. Next: ."
 

@@ -55,6 +55,64 @@ REPLICA_TEST(lease_disk_dies, "lease: it has no gap when the disk of an owner th
 	check(keeper[2].status == -EBUSY);
 }
 
+REPLICA_TEST(lease_link_cut, "lease: it goes on in time if only the link to the leader is cut")
+{
+	u32 gap = 0;
+
+	start_upgraded(3, RAFTBLK_FEATURES);
+	disk_dies(W3);
+	serve(W3);
+	W1->lost_to = 1 << 3;
+	W3->lost_to = 1 << 1;
+	for (u32 ms = 0; ms < 5000; ms++) {
+		pass(1);
+		gap += raftblk_ini_lease(&W3->rep.ini) <= now;
+	}
+	check(gap < PAUSE / 2);
+}
+
+REPLICA_TEST(lease_aside, "lease: a member that would get none does not take the service")
+{
+	start_upgraded(3, RAFTBLK_FEATURES);
+	W2->rep.raft.stuck.aside_until = now + 2000 * MS;
+	claim(W2);
+	pass(1000);
+	check(!W2->rep.ini.owner.token);
+	await_token(W2);
+}
+
+REPLICA_TEST(lease_yields, "lease: a leader that yields keeps it until another member opens")
+{
+	u64 until;
+
+	start_upgraded(3, RAFTBLK_FEATURES);
+	serve(W1);
+	raftblk_ini_yield(&W1->rep.ini, now, true);
+	pass(3000);
+	check(raftblk_ini_lease(&W1->rep.ini) > now);
+	claim(W2);
+	pass(500);
+	until = raftblk_ini_lease(&W1->rep.ini);
+	await_token(W2);
+	check(now >= until + (WAIT - PAUSE) * MS);
+}
+
+REPLICA_TEST(lease_heir, "lease: a voter that is catching up is not the one to stand early")
+{
+	struct raftblk_member_health *h;
+
+	start_upgraded(3, RAFTBLK_FEATURES);
+	serve(W1);
+	disk_dies(W1);
+	pass(100);
+	check(W2->rep.raft.election.needed && !W3->rep.raft.election.needed);
+	raftblk_for_each(h, W3->rep.health.member)
+		h->incomplete = h->id == 2;
+	raftblk_replica_tick(&W3->rep, now);
+	world_run(W3);
+	check(W3->rep.raft.election.needed);
+}
+
 REPLICA_TEST(lease_silent, "lease: the leader counts the notice from its last lease")
 {
 	start_upgraded(3, RAFTBLK_FEATURES);

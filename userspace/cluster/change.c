@@ -59,7 +59,8 @@ static const struct refusal {
 	{ FENCING, EACCES, "this machine is fenced itself, so it cannot fence another one; run this "
 	  "command on another member" },
 	{ FENCING, EBUSY, "this member has the volume's service, which would start elsewhere while it "
-	  "still runs there; first run 'raftblk service move', or wait until the service has moved" },
+	  "still runs there; first run 'raftblk service move', or wait until the service has moved. A "
+	  "client that has died can be fenced when its --wait has passed" },
 
 	{ KIND(SHARE), EMEDIUMTYPE, CACHE_NOT_SHARED "; first set cache=writethrough" },
 	{ KIND(SHARE), EBUSY, "a service or 'raftblk hold' has the volume, and relies on being its only "

@@ -390,8 +390,8 @@ static int check_volumes(const struct target *t, const struct service *s)
 
 		if (member_is_client(vol) && vol->features && !volume_has_leases(vol))
 			return fail(REFUSED(UNSUPPORTED), "this machine is only a client of %s, and a service needs a "
-				    "member until the volume is upgraded; run 'raftblk upgrade %s' on a member", name,
-				    vol->has.pool ? vol->pool : name);
+				    "member until the volume is upgraded; load the module of 0.4 here, and run "
+				    "'raftblk upgrade %s' on a member", name, vol->has.pool ? vol->pool : name);
 		if (vol->shared)
 			return fail(REFUSED(UNSUPPORTED), "%s is shared, so nothing would keep the service from running "
 				    "on two machines; first run 'raftblk set %s shared=no'", name, name);

@@ -35,10 +35,10 @@ bool member_is_client(struct nl_volume *vol);
 /* Is it a client that has no disk in the pool either, and so no key of a member? */
 bool member_has_ticket(struct nl_volume *vol);
 
-/* Can a service run here without leading the volume? */
+/* Can a service run here without leading?  A client shows features that its module lacks. */
 static inline bool volume_has_leases(const struct nl_volume *vol)
 {
-	return vol->features & RAFTBLK_FEATURE_DEVICES;
+	return vol->features & vol->offered_features & RAFTBLK_FEATURE_DEVICES;
 }
 
 /* Does a service run that no other machine would take?  Not all machines know that. */

@@ -109,7 +109,7 @@
 	X(UP, "'raftblk up {pool}' brings up the devices, or says why not") \
 	X(CLOSE_HERE, "unmount or close it here") \
 	X(ASK_SERVICE, "'raftblk service {volume}' on each machine says why") \
-	X(UPGRADE_FOR_SERVICE, "run 'raftblk upgrade {pool}'") \
+	X(UPGRADE_FOR_SERVICE, "load the module of 0.4 here, and run 'raftblk upgrade {pool}'") \
 	X(KEEP_STRAY, "it may be the last copy of a volume, so keep it until you know; 'raftblk " \
 	  "help rescue' says how to get at its data") \
 	X(ADD_MACHINE, "let another machine join ('raftblk token {pool}' says how), or make room " \

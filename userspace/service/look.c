@@ -105,7 +105,8 @@ static const char *find_unable(struct nl_volume *vol, bool gone)
 	if (member_is_client(vol) && !vol->features)
 		return "no member of the volume has answered yet; 'raftblk status' says more";
 	if (member_is_client(vol) && !leases)
-		return "this machine is a client, which can run a service only after 'raftblk upgrade'";
+		return "this machine is a client, which can run a service only with the module of 0.4, and "
+		       "after 'raftblk upgrade'";
 	if (gone)
 		return "this machine cannot use the volume; 'raftblk status' says why";
 	if (vol->shared)
@@ -113,6 +114,8 @@ static const char *find_unable(struct nl_volume *vol, bool gone)
 		       "'raftblk set shared=no' changes that";
 	if ((vol->has.catchup && !leases) || vol->behind)
 		return "this member has not caught up; 'raftblk status' says more";
+	if (leases && !vol->fault && or_zero(self, troubles) & RAFTBLK_TROUBLE_DISK_HANGS)
+		return "this member's disk hangs; 'raftblk status' says more";
 	if (member_has_flag(self, RAFTBLK_MEMBER_WITNESS))
 		return "this member is a witness, which has no data";
 	/* Outside a pool, a learner may be far away on purpose. */

@@ -53,8 +53,10 @@ static bool owner_may_serve(struct nl_volume *vol)
 		return false;
 	if (vol->has.owner_holds)
 		return vol->owner_holds && (vol->owner_ready || member);
+	/* A member without its disk counts as away, but keeps its connections and its service. */
 	if (member)
-		return !facts_away(vol, member);
+		return !facts_away(vol, member) ||
+		       (volume_has_leases(vol) && vol->owner_ready && member->connected_control);
 	return vol->owner_ready && or_zero(client, connected);
 }
 

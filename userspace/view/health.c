@@ -633,7 +633,7 @@ static void add_standby(const struct view *v, struct health *h)
 		    v->vol->name);
 	} else if (volume_service_needs_upgrade(v->vol)) {
 		add(h->why, "; this machine cannot take the service without a copy");
-		add(more(h->next, "; "), "run 'raftblk upgrade %s' on a member",
+		add(more(h->next, "; "), "load the module of 0.4 here, and run 'raftblk upgrade %s' on a member",
 		    v->vol->has.pool ? v->vol->pool : v->vol->name);
 	}
 }

@@ -428,7 +428,8 @@ static void test_service(void)
 	field_set_text(r->pool.up, service, "waits");
 	field_set_text(r->pool.up, client_name, "n1");
 	field_set(r->pool.up, bare, false);
-	field_set(r->pool.up, features, RAFTBLK_FEATURE_CLIENTS);
+	field_set(r->pool.up, features, RAFTBLK_FEATURE_CLIENTS | RAFTBLK_FEATURE_DEVICES);
+	field_set(r->pool.up, offered_features, RAFTBLK_FEATURE_CLIENTS);
 	says("a standby without a copy needs the upgrade", "tank OK", "'raftblk upgrade tank'");
 	begin(3);
 	goes_away(3, MINUTE);

@@ -78,15 +78,18 @@ static bool wants_leader(const struct raftblk_replica *rep, const struct raftblk
 
 /*
  * The member after the leader asks first.  So leadership goes round, until it is at a member that
- * all writers reach.
+ * all writers reach.  The lease of a service would not last for an election time.
  */
-static u64 turn_ns(const struct raft *r)
+static u64 turn_ns(const struct raftblk_replica *rep, const struct raftblk_sender *s)
 {
+	const struct raft *r = &rep->raft;
+	bool serves = s->wish.wait_ms && s->wish.holding && s->node == rep->writers.owner.node;
+	u64 first = serves ? OFFER_BEATS * r->params.heartbeat_ns : r->params.election_ns;
 	int self = raftblk_config_find(&r->config, r->id);
 	int leader = max(raftblk_config_find(&r->config, r->leader), 0);
 	u32 after = (self + r->config.nr - leader - 1) % r->config.nr;
 
-	return r->params.election_ns + after * TURN_BEATS * r->params.heartbeat_ns;
+	return first + after * TURN_BEATS * r->params.heartbeat_ns;
 }
 
 u32 raftblk_caller(const struct raftblk_replica *rep, u32 ready)
@@ -101,7 +104,7 @@ u32 raftblk_caller(const struct raftblk_replica *rep, u32 ready)
 	    !raftblk_config_quorum(&r->config, (ready & 0xffff) | 1U << self))
 		return 0;
 	raftblk_for_each(s, rep->senders.sender) {
-		if (!calls_lately(rep, s) || s->heard_at < s->calls_since + turn_ns(r))
+		if (!calls_lately(rep, s) || s->heard_at < s->calls_since + turn_ns(rep, s))
 			continue;
 		if (wants_leader(rep, s))
 			return s->node;

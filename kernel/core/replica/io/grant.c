@@ -131,6 +131,9 @@ int raftblk_may_open(struct raftblk_replica *rep, u32 node, bool blind)
 
 	if (raftblk_user_is_banned(rep, node))
 		return -EPERM;
+	/* This leader lets others open, but its own service has to stop first. */
+	if (err == -EAGAIN && !blind && rep->ini.owner.yields && raftblk_ini_serves(&rep->ini))
+		raftblk_lease_give_up(rep, rep->ini.owner.token);
 	if (err)
 		return err < 0 ? err : -EBUSY;
 	if (raftblk_must_pass_on(rep, node))

@@ -70,6 +70,10 @@ static bool open_must_lead(const struct raftblk_replica *rep)
 /* Does the open that waits go by way of leadership?  A pool's catalog is open only for a moment. */
 static bool open_pulls(const struct raftblk_replica *rep)
 {
+	/* A member that stands aside would get no lease, so its service waits until it can lead. */
+	if (raftblk_first_open(&rep->ini)->wary && may_lead(rep) &&
+	    raft_is_aside(&rep->raft, rep->now))
+		return true;
 	return open_must_lead(rep) ||
 	       (!rep->ini.stream.shared && !raftblk_super_is_pool(&rep->super) && may_lead(rep) &&
 		may_lead_soon(rep));
@@ -224,6 +228,17 @@ static bool owner_is_awaited(struct raftblk_replica *rep)
 	return owner && !raftblk_due(rep, r->lead.since + 2 * r->params.heartbeat_ns);
 }
 
+/* Could voter @m lead at once, according to the last leader? */
+static bool seems_fit(const struct raftblk_replica *rep, const struct raftblk_member *m)
+{
+	const struct raftblk_member_health *h;
+
+	raftblk_for_each(h, rep->health.member)
+		if (h->id == m->id && (h->away || h->incomplete))
+			return false;
+	return !(m->flags & RAFTBLK_MEMBER_WITNESS);
+}
+
 /* No member of a shard opens it.  So that one stands early all the same, the first other does. */
 static bool is_heir(const struct raftblk_replica *rep)
 {
@@ -232,6 +247,7 @@ static bool is_heir(const struct raftblk_replica *rep)
 
 	for (i = 0; i < r->config.nr; i++)
 		if (r->config.member[i].id != r->election.heard_leader &&
+		    (rep->super.shard || seems_fit(rep, &r->config.member[i])) &&
 		    raftblk_member_votes(&r->config.member[i]))
 			return r->config.member[i].id == r->id && !rep->ini.roster.stale;
 	return false;
