@@ -70,6 +70,9 @@ static bool may_pass(const struct raftblk_change *c, int err)
 {
 	if (c->kind == RAFTBLK_CHANGE_RESIZE && (err == -ESTALE || err == -ENOSPC))
 		return true;
+	/* The refusal says to wait until the service has moved. */
+	if (c->kind == RAFTBLK_CHANGE_FENCE && err == -EBUSY)
+		return service_is_on();
 	return err == -EREMOTE || err == -ETIMEDOUT || err == -EHOSTDOWN || err == -EPERM ||
 	       err == -EINPROGRESS || err == -EIO || err == -ESHUTDOWN;
 }
