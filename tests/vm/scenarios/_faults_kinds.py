@@ -62,6 +62,11 @@ def await_hit(r):
     r.lab.wait(r.victim.disks[0].hits, 60, 'the write that is to be hit', every=0.05)
 
 
+def count_stops(r, volume):
+    """Status shows the device, which goes on without its copy."""
+    return r.victim.console().count(f'({volume.path}): this copy has stopped')
+
+
 def change_lvm(r, is_hit):
     """Start a job.  If it leaves the victim's LVM alone, a backup to nowhere follows."""
     r.start_job(r.victim)
@@ -76,6 +81,7 @@ def change_lvm(r, is_hit):
 def thin_write_fails(r):
     """While the volume rests, dm-thin commits by a timer, and nobody gets the error."""
     volume, disk = r.pick_volume(), r.victim.disks[0]
+    stops = count_stops(r, volume)
     rests = r.random.random() < 0.6
     spared = r.random.choice([0, 4096, 4096])       # its superblock
     r.say(f'{volume.name} {"rests" if rests else "is busy"}')
@@ -93,8 +99,7 @@ def thin_write_fails(r):
     r.may_lose_one = r.victim.number == r.site.state.one.home
     # guarantees.md: a read may be wrong until the copy has stopped.
     try:
-        r.lab.wait(lambda: r.victim.status(volume.path).get('fault'), 10, 'the copy to stop',
-                   every=2)
+        r.lab.wait(lambda: count_stops(r, volume) > stops, 10, 'the copy to stop')
     except TimedOut:
         r.end_writers()
         r.site.judge(volume, r.victim)
