@@ -120,7 +120,8 @@ def attach(node, name):
 def copies(node):
     """The names of the volumes of which LVM has a copy on this machine"""
     return sorted(name.split('-')[1] for name in logical_volumes(node)
-                  if name not in OWN and '+snap' not in name and '-thin_meta' not in name)
+                  if name.startswith(f'{POOL}-') and name not in OWN
+                  and '+snap' not in name and '-thin_meta' not in name)
 
 
 def voters(node, name):
