@@ -19,12 +19,22 @@ static int change_fence(struct volume *v, struct node *asker, struct raftblk_cha
 	return err;
 }
 
+static bool has_member(const struct volume *v, u32 id)
+{
+	for_each_member(m, &v->group)
+		if (m->id == id)
+			return true;
+	return false;
+}
+
 static int change(struct volume *v, struct node *asker, struct raftblk_change *c)
 {
 	switch (c->kind) {
 	case RAFTBLK_CHANGE_REMOVE:
 		if (c->copies && w.old_release)
 			wrong("a leader of release 0.3 hangs up on this removal");
+		if (group_is_led(v) && reaches(asker, v->leader) && !has_member(v, c->to))
+			return -ENOENT;
 		return group_remove(v, asker, c->to, c->copies) ? 0 : -ETIMEDOUT;
 	case RAFTBLK_CHANGE_RESIZE:
 		return group_resize(v, asker, c->size * 512) ? 0 : -ETIMEDOUT;

@@ -312,6 +312,8 @@ void users_step(void)
 		create();
 	if (!w.nr_volumes)
 		return;
+	if (w.upgrade_at != FOR_EVER && chance(50))
+		command(any_machine(), "upgrade " POOL "/%s", any_volume()->name);
 	if (w.takes_snapshots)
 		snapshot_users_step();
 	if (w.moves_copies)

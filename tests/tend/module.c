@@ -131,8 +131,9 @@ static void add_volume(struct nl_volume **list, struct volume *v, const struct n
 	field_set_text(vol, uuid, v->uuid_text);
 	field_set_text(vol, pool, POOL);
 	vol->minor = minor;
-	vol->features = features(v->upgraded) & RAFTBLK_POOLED_FEATURES;
+	field_set(vol, features, features(v->upgraded) & RAFTBLK_POOLED_FEATURES);
 	vol->size = v->size;
+	vol->offered_features = RAFTBLK_POOLED_FEATURES;
 	vol->bare = minor != n->device[v->nr].minor;
 	vol->openers = !vol->bare && n->device[v->nr].open;
 	if (minor == n->copy[v->nr].minor)

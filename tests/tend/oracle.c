@@ -237,6 +237,8 @@ void oracle_stored(const struct process *p, const struct record *old, const stru
 	    memcmp(new->stored + RECORD_BYTES - sizeof(machine_tail), machine_tail,
 		   sizeof(machine_tail)))
 		wrong("release 0.3 cannot read the record of n%u", new->machine.id);
+	if (new->kind == RECORD_MACHINE && strstr(new->machine.error, strerror(ENOENT)))
+		wrong("n%u complains of a member that has left already", new->machine.id);
 	if (new->kind == RECORD_MACHINE)
 		current->drained = new->machine.drained ? node_of(new->machine.id) : NULL;
 	oracle_snapshots_stored(p, old, new);

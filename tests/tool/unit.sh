@@ -139,6 +139,7 @@ shows "a copy has left" "$pooled; v['removed'] = True" 'the pool frees it by its
 user='v.update(pool="tank", path="", client_name="10.0.0.9", node_id=2000009, electing=0, owner=0)'
 shows "no copy has answered" "$user; v.update(members=[], quorum=False, leader=0)" \
 	'^vol0 ELECTING: no member has answered yet' 'in the pool tank, not from a copy here' '!NODE'
+shows "a device beside a copy" "$user; v['members'][0]['machine'] = 9" 'beside a copy here'
 shows "none has answered for long" "$user; v.update(members=[], quorum=False, leader=0, electing=60000)" \
 	"^vol0 STOPPED: this machine reaches no majority" "Next: .*'raftblk status tank'"
 shows "the machines of a volume's copies have other ids than its members" \

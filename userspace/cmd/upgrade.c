@@ -11,6 +11,8 @@
 #include "../lib/text.h"
 #include "../module/features.h"
 #include "../module/nl.h"
+#include "../pool/admin.h"
+#include "../pool/upgrade.h"
 #include "args.h"
 #include "verbs.h"
 
@@ -42,6 +44,24 @@ static int confirm_upgrade(const char *name, u64 features)
 	return confirm_if_terminal(warning, "volume", name);
 }
 
+/* tend does this by itself, but does not say what it waits for. */
+static int follow_pool(struct target *t)
+{
+	const char *pool = t->vol->pool, *name = t->vol->name;
+	struct pool_volume v;
+	int ret = target_open_pool(t);
+
+	if (!ret && !(pooled_features(t->pool) & ~t->vol->features)) {
+		printf("%s gets new features with its pool, by 'raftblk upgrade %s'; nothing was done\n",
+		       name, pool);
+		return EXIT_OK;
+	}
+	ret = ret ?: pool_find_volume(t->pool, name, &v) ?: pooled_upgrade(t->pool, &v);
+	if (!ret)
+		printf("%s/%s has the features of its pool\n", pool, name);
+	return ret;
+}
+
 static int upgrade_volume(struct target *t, const struct args *a)
 {
 	struct nl_volume *vol = t->vol;
@@ -60,11 +80,8 @@ static int upgrade_volume(struct target *t, const struct args *a)
 		printf("%s has all features of this machine's kernel module; nothing was done\n", name);
 		return EXIT_OK;
 	}
-	if (vol->has.pool) {
-		printf("%s gets new features with its pool, by 'raftblk upgrade %s'; nothing was done\n",
-		       name, vol->pool);
-		return EXIT_OK;
-	}
+	if (vol->has.pool)
+		return follow_pool(t);
 	/*
 	 * Say this before asking the user.  Besides, an old leader would not understand the
 	 * request.

@@ -202,7 +202,6 @@ static void add_bare_copies(struct nl *nl, struct nl_volume *volumes)
 		list_for_each(copy, all) {
 			if (!copy->bare || copy->removed || strcmp(copy->uuid, vol->uuid))
 				continue;
-			take(vol, copy, path);
 			take(vol, copy, catchup);
 			take(vol, copy, verify);
 			take(vol, copy, locks);

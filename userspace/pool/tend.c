@@ -44,6 +44,9 @@ static int ask_group(struct pool *p, const struct pool_volume *v, struct raftblk
 	struct nl_volume *copy = pool_copy_up(p, v->uuid);
 	int err = ask_change(p->nl, POOLED_GROUP(p->name, v->uuid), c);
 
+	/* The tend beside the last leader may have asked for the same removal. */
+	if (err == -ENOENT && c->kind == RAFTBLK_CHANGE_REMOVE)
+		return EXIT_OK;
 	if (err && c->who && copy)
 		return fail(EXIT_ERROR, "%s/%s cannot grow yet, because of its copy on %s: %s", p->name,
 			    v->name, USER_TEXT(copy, c->who), strerror(-err));

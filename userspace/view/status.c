@@ -349,8 +349,8 @@ static void show_device(struct nl_volume *vol)
 		printf(" in the pool %s%s", vol->pool, member_is_client(vol) ? "" : ", with a copy");
 	if (vol->has.shards)
 		printf(" in %" PRIu64 " shards", vol->shards);
-	if (member_is_client(vol) && vol->has.pool && vol->path[0])
-		printf(", beside a copy on %s, ", vol->path);
+	if (member_beside(vol, vol->node_id) != vol->node_id)
+		printf(", beside a copy here, ");
 	else if (member_is_client(vol) && !member_has_ticket(vol))
 		printf(", not from a copy here, ");
 	else if (member_is_client(vol))

@@ -22,7 +22,7 @@ def make(node, name):
     _pool.create(node, name, *SMALL, '--copies', '1', '--on', 'n2')
     device = _pool.attach(node, name)
     says(node, f'set {POOL}/{name} copies=2')
-    says(node, f'status {POOL}/{name}', 'beside a copy on /dev/')
+    says(node, f'status {POOL}/{name}', 'beside a copy here')
     return device
 
 
