@@ -305,9 +305,22 @@ static void delete_behind_user(void)
 	}
 }
 
+/* A user has let machines join, and only waits for the upgrade to fill them. */
+static void await_upgrade(void)
+{
+	w.old_release = w.now < w.upgrade_at;
+	if (!w.moves_copies || w.now + 20 * SECOND < w.upgrade_at)
+		return;
+	if (w.old_release)
+		new_machine();
+	else
+		command_balance(any_machine());
+}
+
 void users_step(void)
 {
-	w.old_release &= w.now < w.upgrade_at;
+	if (w.old_release)
+		await_upgrade();
 	if (w.now > 25 * SECOND && chance(w.nr_volumes < 5 ? 200 : 10))
 		create();
 	if (!w.nr_volumes)
