@@ -46,7 +46,8 @@ enum raftblk_cause group_cause(const struct nl_volume *group)
 void finding_from_group(struct finding *f, const struct nl_volume *group)
 {
 	*f = FINDING(f->pool, group_cause(group), .volume = f->volume, .name = f->name,
-		     .group = group, .good = f->good);
+		     .group = group, .good = f->good, .stopped = f->stopped);
+	f->stopped |= raftblk_cause_grade(f->cause) == RAFTBLK_GRADE_STOPPED;
 	state(f, CONDITION_AS_GROUP);
 	advise(f, ADVICE_AS_GROUP);
 }
@@ -147,7 +148,7 @@ static void judge_volumes(struct judge *j)
 			judge_emit(j, &f);
 		judge_service(j, &f);
 		j->verdict.volumes += v->state != VOLUME_DELETED;
-		if (raftblk_cause_grade(f.cause) == RAFTBLK_GRADE_STOPPED)
+		if (f.stopped)
 			j->verdict.stopped++;
 		else if (v->state == VOLUME_READY && f.good < v->copies)
 			j->verdict.lacking++;

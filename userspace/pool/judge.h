@@ -64,6 +64,7 @@ struct clauses {
  * @name: of the volume or logical volume, or NULL
  * @group: the group on this machine whose own verdict this is, or NULL
  * @good: the copies of @volume that vote, work and have all data
+ * @stopped: the I/O of @volume waits, even if @cause is a fault of this machine
  * @redundant: it only repeats a finding about a machine, or is no news
  */
 struct finding {
@@ -74,6 +75,7 @@ struct finding {
 	const char *name;
 	const struct nl_volume *group;
 	u32 good;
+	bool stopped;
 	bool redundant;
 	struct clauses conditions;
 	struct clauses advice;

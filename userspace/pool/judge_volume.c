@@ -330,6 +330,7 @@ static void judge_ready(struct finding *f)
 		judge_no_leader(f);
 	else
 		judge_working(f);
+	f->stopped = raftblk_cause_grade(f->cause) == RAFTBLK_GRADE_STOPPED;
 	judge_local(f, copy);
 	judge_local(f, pool_device_up(f->pool, f->volume->uuid));
 }

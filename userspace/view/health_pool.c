@@ -82,7 +82,7 @@ static void tell_copy_fault(const struct view *v, struct health *h)
 		    "this is the only copy; once the thin pool works, 'raftblk rescue %s/%s --force' takes it "
 		    "as it is; ", pool, v->vol->name);
 	} else if (v->vol->fault == -ENOSPC) {
-		add(h->next, "enlarge the thin pool; the pool then starts this copy again; ");
+		add(h->next, "enlarge the thin pool or make room in it, and this copy starts by itself; ");
 	} else {
 		add(h->next, "check the disk and the thin pool; the pool starts this copy again, or "
 		    "replaces it by itself; ");

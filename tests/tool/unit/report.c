@@ -287,6 +287,8 @@ static void test_full(void)
 	db->place[1].own = db->place[2].own = OWN_BROKEN;
 	says("most copies are full", "tank STOPPED: ", "because its thin pool is full",
 	     "make room in the thin pool of n2 and n3", "!fstrim", "!rescue", "!check the disk");
+	add_up("fault", "failed", "this member has stopped");
+	says("and the one here", "tank FAULT: ", "1 of 1 volume has stopped");
 }
 
 static void test_refusing(void)

@@ -9,6 +9,7 @@ from _page import show, type_on
 from _pool import POOL
 from _shards import GROUP
 
+THIN = f'{GROUP}-{POOL}--thin-tpool'
 SAYS = (r'^device-mapper: (thin|space map)', r'^Buffer I/O error on dev dm-',
         r'^raftblk.*: this copy has stopped', r'^raftblk.*: reads and writes on this machine go on',
         r'^raftblk.*: \w+ on /dev/mapper/\S+ failed: error (5|28); check the disk')

@@ -4,9 +4,11 @@
 from rblab.oracle import Oracle
 
 import _pool
+import _room
 from _common import bytes_written, expect, refused
 from _page import follow
 from _pool import POOL, attach, copies, create
+from _room import THIN
 from _shards import GROUP, logical_volumes
 
 LAB = {'nodes': 1, 'disk': '128M', 'extra_disks': {'b': '256M'}, 'mem': 384}
@@ -14,10 +16,6 @@ TIMEOUT = 900
 LONG = True
 
 ONE = ('--copies', '1', '--log-size', '4M')
-THIN = f'{GROUP}-{POOL}--thin-tpool'
-FULL_SAYS = (r'^device-mapper: (thin|space map)', r'^Buffer I/O error on dev dm-',
-             r'^raftblk.*: this copy has stopped',
-             r'^raftblk.*: \w+ on /dev/mapper/\S+ failed: error (5|28); check the disk')
 
 
 def refuse_pool(n1):
@@ -60,21 +58,24 @@ def damage_catalog(lab, n1, oracle):
 
 
 def fill_data(lab, n1, oracle):
-    n1.run('echo 3 >/sys/module/dm_thin_pool/parameters/no_space_timeout')
+    """db has an io-timeout, so its writer fails.  That of the other volume waits."""
+    create(n1, 'files', '--size', '8M', *ONE)
+    _room.mount(n1, 'files')
+    n1.raftblk('set', 'db', 'io-timeout=15s')
+    _room.wait_less(n1)
     writer = oracle.write(n1, sequential=True, stop_on_error=True).wait(600)
     expect('the thin pool has filled', writer.errors > 0)
-    lab.wait(lambda: 'lvextend' in n1.raftblk('status', POOL, check=False).out, 90,
-             'status to name the way out', every=3)
+    waiter = _room.begin_writing(n1)
     # A probe that was under way gives its block back, and the percentage is rounded down.
-    lab.wait(lambda: _pool.catalog(n1)['machines'][0]['used_percent'] >= 99, 90,
-             'tend to report it', every=3)
+    _room.await_status(n1, '2 of 2 volumes have stopped', '(99|100) % full', 'lvextend')
     refused(n1, f'create {POOL}/more --size 8M --copies 1', 'has no room')
+    lab.sleep(20)       # longer than the writer of db has waited
+    expect('the mounted writer has ended', bool(waiter.ended()), False)
     n1.run(f'lvm vgextend {GROUP} /dev/vdb')
     follow(lab, _pool.PAGE, 'A full thin pool')
-    lab.wait(lambda: any(volume['name'] == 'db' and volume['quorum'] and not volume['fault']
-                         for volume in n1.status()), 180, 'the copy to start again', every=3)
-    oracle.device = attach(n1, 'db')
-    expect('it reads its own disk again', n1.status('db')['diskless'], False)
+    _room.expect_written(n1, 'files', waiter)
+    n1.raftblk('delete', f'{POOL}/files', timeout=300)
+    _room.await_status(n1, f'^{POOL} OK')
     lab.say(f'all {oracle.verify(n1, timeout=300)} blocks that were written are there')
 
 
@@ -94,7 +95,7 @@ def fill_metadata(lab, n1, oracle):
 
 def run(lab):
     n1 = lab.node(1)
-    lab.allow(*FULL_SAYS)
+    lab.allow(*_room.SAYS)
     _pool.prepare(lab, [n1])
     refuse_pool(n1)
     create_any_size(lab, n1)

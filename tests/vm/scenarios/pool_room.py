@@ -80,7 +80,7 @@ def full(n1):
     expect('advice that costs data', re.search('rescue|restore', said), None)
     snapshot(n1, 'delete', *listed(n1))
     expect('snapshots', thin_snapshots(n1), [])
-    writer.wait(30 * n1.lab.patience())
+    writer.wait(30 * n1.lab.patience(), check=True)
     await_status(n1, f'^{POOL} OK')
     holds(n1, 'db', 'good')
 
