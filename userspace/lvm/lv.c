@@ -118,13 +118,6 @@ const char *lv_suspect_tag(enum suspicion why)
 	return suspect_tags[why];
 }
 
-bool lv_is_found(const struct lv *lv)
-{
-	const char *suffix = after(lv_name(lv), LVM_FOUND "-");
-
-	return lv->kind == LV_OTHER && suffix && strspn(suffix, "0123456789abcdef") == 8 && !suffix[8];
-}
-
 int lv_refuse_twins(const struct lv *a, const struct lv *b)
 {
 	return fail(EXIT_ERROR, "%s and %s have the same tags. Take them off the one that raftblk "

@@ -14,7 +14,7 @@
 #define LVM_PATH	(2 * LVM_NAME + 8)
 #define LVM_ID		40
 
-#define LVM_FOUND	"found"
+#define LVM_FOUND	"found"		/* and a suffix: data that LVM did not list */
 #define LVM_TAG_VOLUME	"raftblk_volume="
 #define LVM_TAG_SHARD	"raftblk_shard="
 
@@ -126,9 +126,6 @@ const char *lv_full_name(const struct lv *lv);
 
 /* Has 'lvconvert --repair' left @lv behind, when it repaired the thin pool with the path @thin? */
 bool lv_is_old_metadata(const struct lv *lv, const char *thin);
-
-/* Has raftblk set @lv aside, because the thin pool had its data, and LVM did not list it? */
-bool lv_is_found(const struct lv *lv);
 
 /* Refuse two logical volumes with the same tags.  Return an exit code. */
 int lv_refuse_twins(const struct lv *a, const struct lv *b);

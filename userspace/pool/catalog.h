@@ -69,7 +69,7 @@ struct leftovers {
  * @data_limit, @metadata_limit: LVM makes no thin volume from these percentages on
  * @lacks_tools: nor does raftblk, because 'thin_check' is missing
  * @copies, @foreign: the percent that active copies take, and active thin volumes of others
- * @backups, @found: the snapshots of backups; see lv_is_found()
+ * @backups, @found: the snapshots of backups; see LVM_FOUND
  */
 struct thin_usage {
 	char vg[POOL_VG];

@@ -57,6 +57,8 @@ enum unfit machine_unfit(const struct sight *s, const struct catalog *c, u32 mac
 		return UNFIT_UNKNOWN;
 	if (m->drained)
 		return UNFIT_DRAINED;
+	if (m->profile.usage.lacks_tools)
+		return UNFIT_TROUBLE;
 	return space_unfit(&m->space, bytes) ?: room_lvm_refuses(m) ? UNFIT_FULL : FIT;
 }
 

@@ -120,7 +120,7 @@ int snapshot_refuse_clone(const struct pool *p, const u8 *uuid)
 	fail(0, "no machine that has %s/%s@%s can make a volume from it now:", p->name, snap->volume,
 	     snap->name);
 	snapshot_for_each_taker(t, snap)
-		pool_tell_why(p, t->machine,
-			      clone_unfit(p->sight, p->catalog, t->machine, snap->log_bytes));
+		pool_tell_why(p, t->machine, snapshot_unfit(p->sight, p->catalog, t->machine) ?:
+					     clone_unfit(p->sight, p->catalog, t->machine, snap));
 	return EXIT_ERROR;
 }

@@ -4,6 +4,7 @@
 
 #include "choose.h"
 #include "orders.h"
+#include "room.h"
 #include "snapshot.h"
 
 static int check_name(const struct catalog *c, const char *name)
@@ -86,17 +87,27 @@ int order_create(struct catalog *c, const struct sight *s, const struct pool_vol
 static bool may_clone(const struct catalog *c, const struct sight *s,
 		      const struct pool_snapshot *snap, const struct taker *t)
 {
-	return t->take == TAKE_HAS && !clone_unfit(s, c, t->machine, snap->log_bytes);
+	return t->take == TAKE_HAS && !clone_unfit(s, c, t->machine, snap);
 }
 
-/* A new volume goes into a thin pool that is nearly full only if no other one has the snapshot. */
+/*
+ * A new volume goes into a thin pool that is nearly full only if no other one has the snapshot.
+ * The clones that are there may not have written their logs yet.
+ */
 static bool is_spared(const struct catalog *c, const struct sight *s,
 		      const struct pool_snapshot *snap, u32 machine)
 {
+	u64 logs = room_log_bytes(snap);
+
+	if (snapshot_unfit(s, c, machine) != UNFIT_FULL)
+		return false;
 	snapshot_for_each_taker(t, snap)
 		if (may_clone(c, s, snap, t) && !snapshot_unfit(s, c, t->machine))
-			return snapshot_unfit(s, c, machine) == UNFIT_FULL;
-	return false;
+			return true;
+	catalog_for_each(r, c, RECORD_VOLUME)
+		if (volume_is_clone(&r->volume) && volume_wants(&r->volume, machine))
+			logs += r->volume.log_bytes;
+	return !room_for_log(catalog_machine(c, machine), logs);
 }
 
 u32 snapshot_cloners(const struct catalog *c, const struct sight *s,

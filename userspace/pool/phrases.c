@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "report_internal.h"
+#include "room.h"
 
 char *report_duration(u64 ms, char *text)
 {
@@ -52,11 +53,16 @@ static void add_hosts(char *text, const struct pool *pool, const struct ids *ids
 	}
 }
 
-static const struct thin_usage *usage(const struct finding *f)
+static const struct pool_machine *machine(const struct finding *f)
 {
 	static const struct pool_machine unknown;
 
-	return &(catalog_machine(f->pool->catalog, f->machine) ?: &unknown)->profile.usage;
+	return catalog_machine(f->pool->catalog, f->machine) ?: &unknown;
+}
+
+static const struct thin_usage *usage(const struct finding *f)
+{
+	return &machine(f)->profile.usage;
 }
 
 /* "2 snapshots, 1 backup snapshot and 1 found volume" */
@@ -124,6 +130,8 @@ static void add_field(char *text, char *field, const struct finding *f, const st
 		add(text, "%s", usage(f)->backups.first);
 	else if (!strcmp(name, "found"))
 		add(text, "%s", usage(f)->found.first);
+	else if (!strcmp(name, "filter"))
+		add(text, "%s", machine(f)->space.data < RESTART_PERCENT ? "" : LVM_FILTER);
 	else if (!strcmp(name, "holders"))
 		add_holders(text, usage(f), c->count);
 	else if (!strcmp(name, "error"))

@@ -10,11 +10,15 @@
  *	{pool} {volume}			names
  *	{vg} {thin} {error}		the machine's volume group, thin pool and last error
  *	{backup} {found}		the name of one such logical volume there
+ *	{filter}			if its thin pool is full: the option LVM_FILTER
  *	{holders}			{count} snapshots, and how many of those two kinds
  *	{why} {next}			what view/health.c says of a group that is up here
  */
 #ifndef RAFTBLK_TOOL_PHRASES_H
 #define RAFTBLK_TOOL_PHRASES_H
+
+/* LVM reads all disks, and would wait for a volume that waits for room. */
+#define LVM_FILTER	" --config devices/filter=\\\"r/raftblk/\\\""
 
 #define POOL_CONDITIONS(X) \
 	/* this machine */ \
@@ -131,15 +135,17 @@
 	X(READ_JOURNAL, "see 'journalctl -u raftblk-tend@{pool}' there") \
 	/* thin pools */ \
 	X(BALANCE, "'raftblk balance {pool}' moves copies to machines that have room") \
-	X(EXTEND_DATA, "run 'lvextend --size +{amount}M {vg}/{thin}' on {hosts}") \
-	X(EXTEND_METADATA, "run 'lvextend --poolmetadatasize +{amount}M {vg}/{thin}' on {hosts}") \
+	X(EXTEND_DATA, "run 'lvextend --size +{amount}M {vg}/{thin}{filter}' on {hosts}") \
+	X(EXTEND_METADATA, "run 'lvextend --poolmetadatasize +{amount}M {vg}/{thin}{filter}' " \
+	  "on {hosts}") \
 	X(ADD_DISK_IF_NEEDED, ", after 'vgextend' if the volume group has no room") \
-	X(ADD_DISK_FIRST, ", but first 'vgextend {vg} DISK', because too little is free") \
-	X(ADD_DISK_FOR_MORE, " (much more needs 'vgextend {vg} DISK')") \
+	X(ADD_DISK_FIRST, ", but first 'vgextend {vg} DISK{filter}', because too little is free") \
+	X(ADD_DISK_FOR_MORE, " (much more needs 'vgextend {vg} DISK{filter}')") \
 	X(DELETE_SNAPSHOTS, "delete snapshots, which 'raftblk snapshot list {pool}' shows") \
-	X(REMOVE_BACKUP, "if no backup runs on {hosts}, run 'lvremove {vg}/{backup}' there") \
-	X(REMOVE_FOUND, "if nobody needs the found data, run 'lvremove {vg}/{found}' on {hosts}") \
-	X(LIST_THIN, "'lvs {vg}' on {hosts} shows the logical volumes of others") \
+	X(REMOVE_BACKUP, "if no backup runs on {hosts}, run 'lvremove {vg}/{backup}{filter}' there") \
+	X(REMOVE_FOUND, "if nobody needs the found data, run 'lvremove {vg}/{found}{filter}' " \
+	  "on {hosts}") \
+	X(LIST_THIN, "'lvs {vg}{filter}' on {hosts} shows the logical volumes of others") \
 	X(TRIM, "'fstrim' in the volumes may free space too") \
 	X(DELETE_VOLUMES, "delete volumes that nobody needs") \
 	X(INSTALL_THIN_TOOLS, "install the package thin-provisioning-tools on {hosts}") \

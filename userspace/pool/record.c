@@ -11,6 +11,7 @@
 #include "../../kernel/core/base/crc.h"
 #include "../disk/layout.h"
 #include "catalog.h"
+#include "usage.h"
 
 #define RECORD_MAGIC	0x31544143	/* "CAT1" */
 #define PROFILE_MAGIC	0x314f5250	/* "PRO1" */
@@ -280,6 +281,8 @@ static void code_usage(struct codec *c, struct thin_usage *u)
 	code_le32(c, &u->nr_foreign);
 	code_leftovers(c, &u->backups);
 	code_leftovers(c, &u->found);
+	if (!c->encodes && !usage_is_valid(u))
+		*u = (struct thin_usage){ 0 };
 }
 
 /* New fields go to the end. */

@@ -3,6 +3,8 @@
 #ifndef RAFTBLK_TOOL_ROOM_H
 #define RAFTBLK_TOOL_ROOM_H
 
+#include "../../kernel/core/format/places.h"
+#include "../disk/layout.h"
 #include "catalog.h"
 
 #define RESTART_PERCENT	99	/* a copy that stopped in a fuller thin pool would stop again */
@@ -19,8 +21,16 @@ static inline bool room_lvm_refuses(const struct pool_machine *m)
 	       m->space.metadata >= room_lvm_limit(m, true);
 }
 
+/* After @snap, a copy needs new blocks for its log and its spare slots, beside new data. */
+static inline u64 room_log_bytes(const struct pool_snapshot *snap)
+{
+	bool once = snap->large == LARGE_ONCE ||
+		    (snap->large == LARGE_ONCE_IF_ROOM && snap->size >= ONCE_DEVICE_MIN);
+
+	return snap->log_bytes + (once ? RAFTBLK_SPARE_SLOTS * MIB : 0);
+}
+
 /*
- * After a snapshot, a copy needs new blocks for its whole log, however little data changes.
  * Does that fit on @m, even above POOL_FULL_PERCENT?  Full metadata would make all copies there
  * suspect, so that keeps its limit.
  */

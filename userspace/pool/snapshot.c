@@ -114,12 +114,13 @@ enum unfit snapshot_unfit(const struct sight *s, const struct catalog *c, u32 ma
 	return why;
 }
 
-enum unfit clone_unfit(const struct sight *s, const struct catalog *c, u32 machine, u64 log_bytes)
+enum unfit clone_unfit(const struct sight *s, const struct catalog *c, u32 machine,
+		       const struct pool_snapshot *snap)
 {
 	const struct pool_machine *m = catalog_machine(c, machine);
 	enum unfit why = snapshot_unfit(s, c, machine);
 
-	if (why == UNFIT_FULL && room_for_log(m, log_bytes))
+	if (why == UNFIT_FULL && room_for_log(m, room_log_bytes(snap)))
 		why = FIT;
 	return why ?: room_lvm_refuses(m) ? UNFIT_FULL : FIT;
 }
@@ -141,7 +142,7 @@ static bool may_take(const struct catalog *c, const struct sight *s, u32 machine
 {
 	if (!snapshot_unfit(s, c, machine))
 		return true;
-	if (clone_unfit(s, c, machine, snap->log_bytes))
+	if (clone_unfit(s, c, machine, snap))
 		return false;
 	return purpose.rollback || frees_older(c, snap, purpose.keep, machine);
 }

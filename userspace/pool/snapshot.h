@@ -30,7 +30,8 @@ u32 snapshot_count(const struct pool_snapshot *snap, enum take take);
 enum unfit snapshot_unfit(const struct sight *s, const struct catalog *c, u32 machine);
 
 /* Why @machine makes no copy from a snapshot.  That needs room only for its log. */
-enum unfit clone_unfit(const struct sight *s, const struct catalog *c, u32 machine, u64 log_bytes);
+enum unfit clone_unfit(const struct sight *s, const struct catalog *c, u32 machine,
+		       const struct pool_snapshot *snap);
 
 /**
  * struct snapshot_purpose - what the command frees after the snapshot

@@ -241,8 +241,7 @@ static int check_copies(const struct return_to *r, const struct pool_snapshot *s
 	     "can use it now. The others would have to be copied in full, if there is room. --force goes "
 	     "on all the same", p->name, snap->volume, nr, r->old.copies);
 	snapshot_for_each_taker(t, snap)
-		pool_tell_why(p, t->machine,
-			      clone_unfit(p->sight, p->catalog, t->machine, snap->log_bytes));
+		pool_tell_why(p, t->machine, clone_unfit(p->sight, p->catalog, t->machine, snap));
 	return EXIT_ERROR;
 }
 

@@ -79,8 +79,6 @@ static int free_copy(struct pool *p, const u8 *uuid, const struct pool_volume *v
 {
 	if (v && v->state == VOLUME_DELETED)
 		return copy_free(p, uuid, true, "its volume is deleted");
-	/* Report the room together with the move, or 'balance' would move another copy. */
-	p->thin->read_at = 0;
 	return copy_free(p, uuid, false, sight_copy(p->sight, uuid)->state == COPY_LEFT ?
 			 "its group has said that it has left" :
 			 "it has no superblock and no data, and does not vote");

@@ -9,4 +9,7 @@
 /* @threshold: from lv_threshold() */
 struct thin_usage usage_of(const struct lvm_listing *l, const struct lv *thin_pool, u32 threshold);
 
+/* Its names go into commands for root, and any client can write the catalog. */
+bool usage_is_valid(const struct thin_usage *u);
+
 #endif /* RAFTBLK_TOOL_USAGE_H */

@@ -286,6 +286,13 @@ static void test_profiles(void)
 	      !damaged_on(&good) && !profile(1)->host[0] && !strcmp(profile(2)->host, "n2"),
 	      "a damaged profile is unknown, so its machine reports again; the others stay");
 
+	profile(3)->usage = (struct thin_usage){ .vg = "vg-0", .found = { 1, "found-0123abcd" } };
+	profile(4)->usage = (struct thin_usage){ .vg = "$(x)" };
+	profile(5)->usage = (struct thin_usage){ .vg = "vg", .found = { 1, "home" } };
+	check(!replicate(blocks_write) && !damaged_on(&good) && profile(3)->usage.found.nr &&
+	      !profile(4)->usage.vg[0] && !profile(5)->usage.found.nr,
+	      "names that do not belong into advice are dropped");
+
 	catalog_machine(&c, 2)->id = 99;
 	store_as_before(2);
 	check(!damaged_on(&good) && !profile(99)->host[0] && !replicate(blocks_write) &&

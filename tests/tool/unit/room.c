@@ -21,7 +21,7 @@ static void test_usage(void)
 		{ .path = "/dev/vg/thin", .bytes = 100 * MIB, .metadata_bytes = 4 * MIB,
 		  .data_percent = 90, .vg = { .name = "vg", .extent = 4 * MIB, .free = 20 * MIB } },
 		THIN("db", .kind = LV_COPY, .bytes = 80 * MIB, .data_percent = 50),
-		THIN("backup", .kind = LV_BACKUP, .bytes = 80 * MIB, .data_percent = 50),
+		THIN("raftblk_backup_0123abcd", .kind = LV_BACKUP, .bytes = 80 * MIB, .data_percent = 50),
 		THIN("found-0123abcd"),
 		THIN("found-treasure", .bytes = 10 * MIB, .data_percent = 100),
 		{ .path = "/dev/vg/found-11111111", .thin = "/dev/vg/other" },
@@ -86,6 +86,12 @@ void test_room(void)
 	check(takers(1, false) == 2, "room: but a series goes on");
 	check(takers(0, true) == 2 && snapshot_cloners(&c, &s, old) == 2, "room: a rollback too");
 	check(cloner() == 1, "room: and a clone");
+	catalog_named(&c, "db")->nr_cloners = 1;
+	catalog_named(&c, "db")->place[0].wanted = true;
+	n1->space.data = 90;
+	check(cloner() == 2, "room: the log of an earlier clone counts");
+	old->large = LARGE_ONCE;
+	check(!cloner(), "room: so do spare slots");
 	old->nr_takers = 1;
 	check(takers(1, false) == 1, "room: a series does not begin on another full machine");
 
@@ -95,6 +101,8 @@ void test_room(void)
 	n2->profile.usage.data_limit = 70;
 	check(cloner() == 1 && machine_unfit(&s, &c, 2, 0) == UNFIT_FULL,
 	      "room: a machine whose LVM would refuse is not chosen");
+	n1->profile.usage.lacks_tools = true;
+	check(machine_unfit(&s, &c, 1, 0) == UNFIT_TROUBLE, "room: nor is one without thin_check");
 
 	begin();
 	n1->space.data = 93;

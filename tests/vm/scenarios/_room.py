@@ -47,7 +47,7 @@ def await_status(node, *patterns):
 
 
 def type_advice(node, status, start):
-    type_on(node, 'lvm ' + re.search(f"'({start}[^']*)'", status)[1], input='y\n')
+    type_on(node, 'lvm ' + re.search(f"'({start}[^']*)'", status)[1], timeout=30, input='y\n')
 
 
 def mount(node, name):

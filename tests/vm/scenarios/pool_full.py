@@ -67,11 +67,11 @@ def fill_data(lab, n1, oracle):
     expect('the thin pool has filled', writer.errors > 0)
     waiter = _room.begin_writing(n1)
     # A probe that was under way gives its block back, and the percentage is rounded down.
-    _room.await_status(n1, '2 of 2 volumes have stopped', '(99|100) % full', 'lvextend')
+    said = _room.await_status(n1, '2 of 2 volumes have stopped', '(99|100) % full', 'lvextend')
     refused(n1, f'create {POOL}/more --size 8M --copies 1', 'has no room')
     lab.sleep(20)       # longer than the writer of db has waited
     expect('the mounted writer has ended', bool(waiter.ended()), False)
-    n1.run(f'lvm vgextend {GROUP} /dev/vdb')
+    _room.type_advice(n1, said.replace('DISK', '/dev/vdb'), 'vgextend')
     follow(lab, _pool.PAGE, 'A full thin pool')
     _room.expect_written(n1, 'files', waiter)
     n1.raftblk('delete', f'{POOL}/files', timeout=300)

@@ -23,9 +23,9 @@ def run(lab):
     lab.allow(*_room.SAYS)
     _pool.form(lab, size='80M')
     n1, n2, n3 = lab
-    for name in 'junk', 'db':
-        create(n1, name)
-    n3.run(f'yes | dd of={attach(n3, "junk")} bs=1M count=8 iflag=fullblock oflag=direct')
+    create(n1, 'junk', '--size', '12M', '--log-size', '4M')
+    create(n1, 'db')
+    n3.run(f'yes | dd of={attach(n3, "junk")} bs=1M count=12 iflag=fullblock oflag=direct')
     _room.mount(n1, 'db')
     each([n1, n2], _room.add_thin, 'filler')
     _room.fill_up(n1)
@@ -33,7 +33,6 @@ def run(lab):
     writer = _room.begin_writing(n1)
     _room.await_status(n3, f'^{POOL} STOPPED', r'n1 \(stopped\)', 'n1 is (99|100) % full')
     expect('the writer has ended', bool(writer.ended()), False)
-    lab.say(n2.run(f'dmsetup status {_room.THIN}').out)
     type_on(n3, f'raftblk delete {POOL}/junk --yes')
     _room.expect_written(n1, 'db', writer)
     _room.await_status(n1, f'^{POOL} OK')
