@@ -150,6 +150,12 @@ REPLACE(int, etc_check_writable, void)
 	return EXIT_OK;
 }
 
+/* It fills up during some rollbacks, right after that check. */
+static bool etc_is_full(const struct node *n)
+{
+	return !w.calm && n->command.pid % 2 && n->command.intent.kind == ROLL_BACK;
+}
+
 static void unlist(const struct volume *v, struct node *n)
 {
 	if (n->device[v->nr].minor)
@@ -162,7 +168,7 @@ REPLACE(int, etc_replace, const char *path, const void *text, size_t bytes)
 	struct volume *old = listed_in(path), *v = w.volume;
 	struct node *n = current->node;
 
-	if (mishap() || (!w.calm && ails(n, AIL_NEARLY_FULL)))
+	if (mishap() || etc_is_full(n))
 		return -ENOSPC;
 	while (!strstr(text, v->uuid_text))
 		v++;

@@ -48,11 +48,16 @@ static void take(u32 series)
 
 static void roll_back(struct snapshot *s)
 {
+	struct node *admin = any_machine();
+
+	for_each_machine(n)
+		if (n->device[s->volume->nr].listed && chance(500))
+			admin = n;
 	for_each_volume(v)
 		if (same_name(v, s->volume) && chance(700))
 			for_each_node(n)
 				n->device[v->nr].open = false;
-	command_rollback(any_machine(), s);
+	command_rollback(admin, s);
 	if (chance(200))
 		command_rollback(any_machine(), s);
 }
