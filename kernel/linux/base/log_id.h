@@ -11,10 +11,19 @@
  */
 static inline s64 raftblk_log_id(const struct raftblk_group *grp, u32 id)
 {
-	const struct raftblk_config *config = grp->ini->config;
+	const struct raftblk_config *config = raftblk_group_is_copy(grp) ? grp->ini->config :
+					      &raftblk_client_of(grp->ini)->config;
 	int slot = grp->vol->pool ? raftblk_config_find(config, id) : -1;
 
 	return slot < 0 ? id : RAFTBLK_MACHINE_IDS + config->member[slot].machine;
+}
+
+/* The same for a peer.  The peers of a client in a pool are machines, not copies. */
+static inline s64 raftblk_log_peer(const struct raftblk_group *grp, u32 peer)
+{
+	if (grp->vol->pool && !raftblk_group_is_copy(grp))
+		return RAFTBLK_MACHINE_IDS + peer;
+	return raftblk_log_id(grp, peer);
 }
 
 #endif /* RAFTBLK_LOG_ID_H */

@@ -203,14 +203,21 @@ void raftblk_client_tell(struct raftblk_group *grp, const struct raftblk_event *
 	}
 }
 
+/* A client in a pool also hears of a leader from its followers, but not by the machine's id. */
+static void tell_leader(struct raftblk_group *grp, const struct raftblk_event *ev)
+{
+	if (!grp->vol->pool || raftblk_group_is_copy(grp) ||
+	    ev->a == raftblk_client_of(grp->ini)->leads)
+		grp_info(grp, "node %lld leads in term %llu\n", raftblk_log_peer(grp, ev->a), ev->b);
+}
+
 /* The root speaks for the whole volume, and tells of machines that come and go. */
 static void root_tell(struct raftblk_group *grp, const struct raftblk_event *ev)
 {
 	switch (ev->type) {
 	case RAFTBLK_EVENT_LEADER:
 		if (ev->a) {
-			grp_info(grp, "node %lld leads in term %llu\n",
-				 raftblk_log_id(grp, ev->a), ev->b);
+			tell_leader(grp, ev);
 			raftblk_blk_changed(grp->vol);
 		}
 		break;
@@ -258,7 +265,7 @@ void raftblk_publish_event(struct raftblk_group *grp, const struct raftblk_event
 		grp_info(grp, "a majority answers again after %llu s\n", div_u64(ev->b, 1000));
 	else if (ev->type == RAFTBLK_EVENT_REFUSED)
 		grp_warn_ratelimited(grp, "ignored a message from node %lld, because it cannot be right: %s. If this repeats, check the memory of that machine\n",
-				     raftblk_log_id(grp, ev->a), raftblk_doubt_text(ev->b));
+				     raftblk_log_peer(grp, ev->a), raftblk_doubt_text(ev->b));
 	else
 		grp->ops->tell(grp, ev);
 	/* The pool tells of machines.  A line for each of its volumes would flood the log. */

@@ -63,18 +63,19 @@ def equal_names(lab):
     n2.run('hostname bob')
 
 
-def second_writer(n1, n3):
-    """The copy of n3 is the volume's first."""
-    holder = n3.spawn(f'exec 3<>{attach(n3, "db")}; echo open; sleep 900')
+def second_writer(node, n3, name):
+    """The copy of n3 is the volume's first.  Return its writer."""
+    holder = n3.spawn(f'exec 3<>{attach(n3, name)}; echo open; sleep 900')
     next(holder.lines(60))
-    n1.run(f'exec 3<>{attach(n1, "db")}', check=False)
+    node.run(f'exec 3<>{attach(node, name)}', check=False)
     expect('the writer in the kernel log',
-           re.findall(r'node (\d+) has it open', n1.run('dmesg').out), ['2000003'])
+           re.findall(r'node (\d+) has it open', node.run('dmesg').out), ['2000003'])
+    return holder
 
 
-def fenced_without_copy(n1, n2):
+def fenced_without_copy(n3, n2):
     device = attach(n2, 'one')
-    n1.raftblk('fence', ONE, n2.address, timeout=120)
+    n3.raftblk('fence', ONE, n2.address, timeout=120)
     expect('a read', reads(n2, device), False)
     for name in ONE, POOL:
         said = status(n2, name)
@@ -87,20 +88,20 @@ def fenced_without_copy(n1, n2):
 def device_ends_with_copy(lab):
     """Before the upgrade, a reader does not hold its machine's copy in place."""
     n1, _, n3 = lab
-    device = attach(n1, 'one')
-    reader = n1.spawn(f'exec 3<{device}; echo open; sleep 900')
+    device = attach(n3, 'one')
+    reader = n3.spawn(f'exec 3<{device}; echo open; sleep 900')
     next(reader.lines(60))
-    await_names(n3, NAMES)
-    drain = n3.spawn(f'exec raftblk balance {POOL} --drain ada')
-    lab.wait(lambda: n1.status('one')['removed'], 120, 'the copy to leave', every=3)
+    await_names(n1, NAMES)
+    drain = n1.spawn(f'exec raftblk balance {POOL} --drain cy')
+    lab.wait(lambda: n3.status('one')['removed'], 40, 'the copy to leave', every=3)
     drain.kill()
-    n3.raftblk('balance', POOL, '--undrain', 'ada', timeout=120)
-    expect('a read', reads(n1, device), False)
-    said = status(n1)
+    n1.raftblk('balance', POOL, '--undrain', 'cy', timeout=120)
+    expect('a read', reads(n3, device), False)
+    said = status(n3)
     expect('the status', (said.rc, 'Next: unmount or close' in said.out), (FAULT, True))
     reader.kill()
-    lab.wait(lambda: not status(n1).rc, 120, 'a new device', every=5)
-    expect('a read afterwards', reads(n1, n1.status('one')['device']))
+    lab.wait(lambda: not status(n3).rc, 120, 'a new device', every=5)
+    expect('a read afterwards', reads(n3, n3.status('one')['device']))
 
 
 def power_cut(lab):
@@ -109,7 +110,7 @@ def power_cut(lab):
 
     def says(text):
         said = status(n1).out
-        expect('the disk is blamed', 'disk' in said, False)
+        expect('the disk is blamed', 'check the disk' in said, False)
         return text in said
     lab.wait(lambda: says('cy has been away'), 60, 'the loss to show')
     n2.kill()
@@ -122,12 +123,15 @@ def run(lab):
     each(lab, lambda node: node.run(f'hostname {NAMES[node.number - 1]}'))
     _pool.form(lab, options=('--compat', '0.3'))
     each(lab, lambda node: node.run('echo 127.0.1.1 $(hostname) >/etc/hosts'))
-    create(n1, 'one', *_pool.SMALL, '--copies', '1')
-    fenced_without_copy(n1, n2)
+    create(n3, 'one', *_pool.SMALL, '--copies', '1')
+    fenced_without_copy(n3, n2)
+    second_writer(n2, n3, 'one').kill()
+    expect('the leader in the kernel log',
+           set(re.findall(r'one\): node (\d+) leads', n2.run('dmesg').out)), {'2000003'})
     device_ends_with_copy(lab)
     create(n3, 'db')
     by_name(lab)
     equal_names(lab)
-    second_writer(n1, n3)
+    second_writer(n1, n3, 'db')
     await_names(n1, NAMES)
     power_cut(lab)
