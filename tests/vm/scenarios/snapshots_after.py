@@ -161,5 +161,3 @@ def run(lab):
                           (fstab, node), (service, node)):
         lab.say(part.__name__.replace('_', ' '))
         part(lab, subject)
-    node.unload()
-    node.kill()     # A shutdown would wait a long time for dmeventd.
