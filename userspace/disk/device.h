@@ -113,6 +113,9 @@ bool device_is_thin(const char *path);
 /* The same, but also if its thin pool does not zero new blocks. */
 bool device_is_in_thin_pool(const char *path);
 
+/* Is @path the mapping of a thin pool itself, and does that zero new blocks? */
+bool device_thin_pool_zeroes(const char *path);
+
 enum thin_health {
 	THIN_HEALTHY,		/* or the device is no thin volume */
 	THIN_FAILED,		/* the thin pool has failed, needs a check, or is read-only */

@@ -87,6 +87,14 @@ bool device_is_thin(const char *path)
 	return thin_find(path, &t) && t.zeroes;
 }
 
+bool device_thin_pool_zeroes(const char *path)
+{
+	struct dm_answer a;
+
+	return dm_is(block_number(path), "thin-pool", DM_STATUS_TABLE_FLAG, &a) &&
+	       !strstr(a.text, "skip_block_zeroing");
+}
+
 bool device_is_in_thin_pool(const char *path)
 {
 	struct thin t;

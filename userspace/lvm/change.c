@@ -8,6 +8,7 @@
 #include "../disk/device.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
+#include "../lib/text.h"
 #include "run.h"
 
 #define LVM_REFUSES	5	/* its exit code */
@@ -107,21 +108,53 @@ static int set_aside(const struct lv *lv)
 	struct lvm_command rename = { .words = WORDS("lvrename", lv->path, found.path) };
 	int ret = change(LVS(lv), WORDS("lvchange", "--setactivationskip=y"), false) ?:
 		  lv_retag(LVS(lv), &found) ?: lv_set_active(LVS(lv), false);
+	const char *path;
 
 	if (ret)
 		return ret;
-	fprintf(stderr, "The thin pool has data that LVM did not list. It is kept as %s. If nobody needs it, "
-		"run 'lvremove %s'.\n", found.path, found.path);
 	run(&lv->vg, &rename);
-	return lvm_finish(&rename, false);
+	ret = lvm_finish(&rename, false);
+	path = ret ? lv->path : found.path;
+	fprintf(stderr, "The thin pool has data that LVM did not list. It is kept as %s. If nobody needs it, "
+		"run 'lvremove %s'.\n", path, path);
+	return ret;
 }
 
-/* If the thin pool has a device with the new id already, LVM takes that, with all its data. */
+/* The device mapper joins the names of group and thin pool with a dash, and doubles their own. */
+static bool mapping_zeroes(const char *pool)
+{
+	char name[2 * LVM_PATH] = "";
+
+	for (char *to = name; *pool; pool++) {
+		*to++ = *pool == '/' ? '-' : *pool;
+		if (*pool == '-')
+			*to++ = '-';
+	}
+	return device_thin_pool_zeroes(FORMAT("/dev/mapper/%s-tpool", name));
+}
+
+/* A listing takes long, so it is only for a thin pool whose mapping leaves a doubt. */
+static int check_zeroing(const struct lv *lv, const char *pool)
+{
+	struct lvm_listing l __listing = { 0 };
+	int ret = mapping_zeroes(pool) ? EXIT_OK : lvm_list(&l, &lv->vg);
+
+	for_each_lv(thin, &l)
+		if (!strcmp(thin->path, lv->thin) && !thin->zeroes)
+			return fail(REFUSED(DAMAGED), THIN_NOT_ZEROING_TEXT, pool, pool);
+	return ret;
+}
+
+/*
+ * If the thin pool has a device with the new id already, LVM takes that, with all its data.  In a
+ * thin pool that does not zero new blocks, it would also wipe that device's start.
+ */
 static int create_thin(const struct lv *lv)
 {
 	const char *pool = lv->thin + strlen("/dev/");
 	unsigned long long sectors;
-	int ret = create(lv, NULL, WORDS("--type=thin", "--thinpool", pool,
+	int ret = check_zeroing(lv, pool) ?:
+		  create(lv, NULL, WORDS("--type=thin", "--thinpool", pool,
 					 "--virtualsize", BYTES(lv->bytes), "--ignoreactivationskip",
 					 lv->kind == LV_OTHER ? "--setactivationskip=y" : NULL));
 
@@ -139,9 +172,6 @@ static void claim_next_id(const struct lv *origin)
 {
 	struct lv probe = describe_untagged(origin, "probe");
 
-	/* In a thin pool that does not zero new blocks, lvcreate would wipe that device's start. */
-	if (origin->active && !device_is_thin(origin->path))
-		return;
 	if (!create_thin(&probe))
 		lv_remove(LVS(&probe));
 }
@@ -228,12 +258,39 @@ int lv_remove(const struct lv *const *lvs)
 	return lvm_finish(&c, false);
 }
 
+/*
+ * If LVM is killed during thin_check, the thin pool's two hidden parts stay active, and LVM refuses
+ * to activate it.  This command waits for an LVM that still runs, and leaves a part that is open.
+ */
+static void deactivate_parts(const struct lv *lv)
+{
+	const char *thin = lv->kind == LV_THIN_POOL ? lv->path : lv->thin;
+	struct lvm_command c = {
+		.words = WORDS("lvchange", "--activate=n", FORMAT("%s_tmeta", thin), FORMAT("%s_tdata", thin)),
+	};
+
+	if (thin[0])
+		run(&lv->vg, &c);
+	lvm_finish(&c, true);
+}
+
 int lv_set_active(const struct lv *const *lvs, bool active)
 {
 	bool skips = lvs[0] && lvs[0]->kind == LV_SNAPSHOT;
+	struct lvm_command c = {
+		.words = WORDS("lvchange", active ? "--activate=y" : "--activate=n",
+			       skips ? "--ignoreactivationskip" : NULL),
+		.lvs = lvs,
+	};
 
-	return change(lvs, WORDS("lvchange", active ? "--activate=y" : "--activate=n",
-				 skips ? "--ignoreactivationskip" : NULL), false);
+	if (!lvs[0])
+		return EXIT_OK;
+	run(&lvs[0]->vg, &c);
+	if (active && c.status && strstr(c.errors, "is prohibited while")) {
+		deactivate_parts(lvs[0]);
+		run(&lvs[0]->vg, &c);
+	}
+	return lvm_finish(&c, false);
 }
 
 void lv_try_activate(const struct lv *lv, bool at_boot)

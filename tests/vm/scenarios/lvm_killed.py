@@ -6,6 +6,7 @@ import re
 from rblab import paths
 
 import _pool
+import _thin_faults
 from _common import expect, expect_refusal
 from _pool import POOL
 from _shards import GROUP, logical_volumes
@@ -16,6 +17,7 @@ TIMEOUT = 900
 LONG = True
 
 LVM = 'DM_DISABLE_UDEV=1 lvm'
+THIN = f'{GROUP}/{POOL}-thin'
 TPOOL = f'{GROUP}-{POOL}--thin-tpool'
 OTHER = f'{GROUP}/other'        # a thin volume of the user's
 ONE_COPY = (*_pool.SMALL, '--copies', '1')
@@ -124,10 +126,35 @@ def no_probe_without_zeroing(lab, node):
     has_others_data(node, re.search(r'found-\w+', said.err)[0])
 
 
-def backup_with(node, hook):
+def no_copy_without_zeroing(lab, node):
+    """tend has just listed the thin pool, as it was before."""
+    lab.say('the thin pool stops zeroing just before a new copy')
+    add_unlisted(node)
+    node.raftblk('create', f'{POOL}/six', *ONE_COPY, '--no-wait', timeout=120)
+    put_hook(node, f'/sbin/lvm "$@" || exit; [ -e /tmp/done ] || /sbin/lvm lvchange -Zn {THIN}\n'
+                   'exec touch /tmp/done')
+    tend = node.spawn(f'PATH=/hook:$PATH exec raftblk tend {POOL}')
+    lab.wait(lambda: 'does not zero' in tend.err, 120, 'tend to refuse', every=1)
+    tend.kill()
+    expect('the new copy', named(node, f'{POOL}-six'), [])
+
+
+def rename_fails(lab, node):
+    lab.say('LVM cannot rename an unlisted device')
+    add_unlisted(node)
+    said = backup_with(node, '[ $1 != lvrename ] || exit 1')
+    has_others_data(node, re.search(r'kept as \S+/([\w-]+)', said.err)[1])
+    type_advice(node, said.err)
+
+
+def put_hook(node, hook):
     """hook: runs before each command of LVM"""
     node.run('mkdir -p /backup /hook && cat >/hook/lvm && chmod +x /hook/lvm',
              input=f'#!/bin/sh\n{hook}\nexec /sbin/lvm "$@"\n')
+
+
+def backup_with(node, hook):
+    put_hook(node, hook)
     return node.run(f'PATH=/hook:$PATH raftblk backup {POOL}/db /backup', check=False, timeout=300)
 
 
@@ -137,7 +164,7 @@ def left_by_backup(lab, node):
 
 
 def run(lab):
-    lab.allow(CLASH)
+    lab.allow(CLASH, *_thin_faults.SAYS)
     node = _pool.form(lab)
     node.push(paths.tool('guest/kill_lvm.so'), '/root/kill_lvm.so')
     _pool.create(node, 'db', *ONE_COPY)
@@ -150,3 +177,5 @@ def run(lab):
     clone_meets_unlisted(lab, node)
     left_by_backup(lab, node)
     no_probe_without_zeroing(lab, node)
+    rename_fails(lab, node)
+    no_copy_without_zeroing(lab, node)
