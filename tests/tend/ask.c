@@ -64,6 +64,7 @@ static void describe(struct raftblk_config *config, const struct sight_group *g,
 	for_each_member(m, g)
 		config->member[config->nr++] = (struct raftblk_member){
 			.id = m->id, .machine = m->machine, .replaces = m->replaces,
+			.addr = node_address(node_of(m->machine)),
 			.flags = seen_votes(m->seen) ? RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW : 0,
 		};
 }
@@ -80,6 +81,10 @@ REPLACE(int, ask_members_of, struct nl *nl, const struct group *group,
 
 static int admit(struct volume *v, u32 replaces, u32 *id, struct raftblk_config *config)
 {
+	/* @config is still what the joiner was told.  This refusal would last for replace-after. */
+	for (const struct raftblk_member *m = config->member; m < config->member + config->nr; m++)
+		if (m->addr.port == current->node->port && m->id != replaces)
+			wrong("v%u: n%u asks for the address of member %u", v->nr, current->node->id, m->id);
 	ambush_join(v);
 	process_step();
 	*id = group_join(v, current->node, replaces);

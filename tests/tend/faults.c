@@ -160,20 +160,46 @@ static void spoil_replacement(void)
 	}
 }
 
-static void new_disk(void)
+static void empty_disk(struct node *n, u64 boot_at)
 {
-	struct node *n = any_machine();
-
-	if (!chance(400))
-		return;
 	trace("n%u gets an empty disk", n->id);
-	node_power_off(n, a_while());
+	node_power_off(n, boot_at);
 	n->has_thin = false;
 	n->thin_failed = false;
 	n->thin_repaired = false;
 	memset(n->copy, 0, sizeof(n->copy));
 	memset(n->draft, 0, sizeof(n->draft));
 	memset(n->image, 0, sizeof(n->image));
+}
+
+/* As after 'join --replace': the machine has a new id, and the same address. */
+void disk_replace(struct node *old)
+{
+	if (!old->in_pool || !root_survives_without(old) || !any_machine()->has_root)
+		return;
+	for_each_machine(n) {
+		if (n->in_pool || n->gone)
+			continue;
+		trace("n%u comes back as n%u", old->id, n->id);
+		count.disks_replaced++;
+		old->in_pool = false;
+		empty_disk(old, FOR_EVER);
+		n->port = old->port;
+		n->in_pool = true;
+		node_boot(n);
+		return;
+	}
+}
+
+/* The root may have been on the lost disk, or on another one. */
+static void new_disk(void)
+{
+	struct node *n = any_machine();
+
+	if (chance(400))
+		empty_disk(n, a_while());
+	else if (chance(600))
+		disk_replace(n);
 }
 
 static void new_machine(void)

@@ -291,7 +291,7 @@ u32 group_join(struct volume *v, struct node *n, u32 replaces)
 	if (replaces && (!old || old->replaces || group_replaces(&g, replaces)))
 		return 0;
 	for_each_member(m, &g)
-		if (m->machine == n->id && m != member_by_id(&g, replaces))
+		if (node_of(m->machine)->port == n->port && m != member_by_id(&g, replaces))
 			return 0;
 	trace("v%u: n%u joins as member %u, to replace %u", v->nr, n->id, v->next_id, replaces);
 	count.joined++;

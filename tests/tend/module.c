@@ -49,6 +49,10 @@ static void add_node(struct nl_volume *root, const struct node *self, const stru
 	} else {
 		struct nl_member *m = add_member(root, n->id, true);
 
+		if (n == self) {
+			field_set_text(&m->address, ip, "127.0.0.1");
+			field_set(&m->address, port, n->port);
+		}
 		if (!reaches(self, n))
 			field_set(m, away, w.now - self->lost_at[n->nr]);
 	}

@@ -9,6 +9,7 @@ void nodes_init(void)
 	for_each_node(n) {
 		n->nr = n - w.node;
 		n->id = is_client(n) ? RAFTBLK_CLIENT_IDS + 1 : n->nr + 1;
+		n->port = n->nr + 1;
 		n->in_pool = n->nr < machines || is_client(n);
 		n->thin_bytes = rnd_range(200, 800) * GIB;
 		n->large_sectors = w.moves_copies && chance(150);
@@ -18,6 +19,11 @@ void nodes_init(void)
 	for_each_node(n)
 		if (n->in_pool)
 			node_boot(n);
+}
+
+struct raftblk_addr node_address(const struct node *n)
+{
+	return (struct raftblk_addr){ .family = 4, .port = n->port, .ip = { 127, 0, 0, 1 } };
 }
 
 static bool linked(const struct node *a, const struct node *b)

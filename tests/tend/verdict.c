@@ -140,6 +140,8 @@ static void follow_on(struct node *n, enum pool_advice advice, const struct volu
 {
 	if (advice == ADVICE_START)
 		start(n);
+	else if (advice == ADVICE_REPLACE_DISK && n->gone)
+		disk_replace(n);
 	else if (advice == ADVICE_DRAIN_IF_GONE && n->gone)
 		command_drain(admin, n, true);
 	else if (advice == ADVICE_REMOVE_IF_GONE && n->gone)

@@ -290,6 +290,7 @@ enum ailment {
 struct node {
 	u32 nr;
 	u32 id;
+	u16 port;
 	bool in_pool;
 	bool runs;
 	bool gone;
@@ -427,7 +428,7 @@ static inline bool mishap(void)
 	X(deposed_answers) X(whole_at_end) X(interrupted) X(advised) \
 	X(made_while_away) X(made_again) X(more_copies) X(fewer_copies) X(moved) X(taken_back) \
 	X(balanced) X(attached_while_leaving) X(upgraded) X(handed_over) X(fewer_undone) \
-	X(lvm_killed) X(lvm_hung) X(resumed) X(repairs_noted) \
+	X(disks_replaced) X(lvm_killed) X(lvm_hung) X(resumed) X(repairs_noted) \
 	X(snapshots) X(taken_together) X(waited_for_turn) X(attempts_again) X(pauses_run_out) \
 	X(images_rejected) X(abandoned) X(pruned) X(images_freed) X(drafts_freed) X(drafts_kept) \
 	X(founders) X(clones) X(rollbacks) X(rollbacks_of_unready) X(rollbacks_in_a_row) \
@@ -444,6 +445,7 @@ void run_for(u64 ms);
 /* node.c */
 void nodes_init(void);
 void net_update(void);
+struct raftblk_addr node_address(const struct node *n);
 void node_boot(struct node *n);
 void node_power_off(struct node *n, u64 until);
 bool root_survives_without(const struct node *n);
@@ -534,6 +536,7 @@ void command_remove(struct node *n, struct node *target);
 void faults_init(void);
 void faults_step(void);
 void net_heal(void);
+void disk_replace(struct node *old);
 void thin_pool_repair(struct node *n);
 void users_step(void);
 struct node *any_machine(void);

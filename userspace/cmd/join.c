@@ -38,6 +38,9 @@ static int refuse_second(struct nl_volume *vol)
 		return fail(REFUSED(NOT_MEMBER), "this machine was removed from volume '%s', but its old member is still up "
 			    "on %s. First run 'raftblk down %s' and, if nobody needs the data on that disk, "
 			    "'raftblk wipe %s'", name, path, name, path);
+	if (vol->is_pool && vol->fault)
+		return fail(REFUSED(EXISTS), "this machine is already node %llu of the pool '%s'. If it has a new "
+			    "disk, add --replace %llu", id, name, id);
 	if (vol->is_pool)
 		return fail(REFUSED(EXISTS), "this machine is already node %llu of the pool '%s'. To give it more "
 			    "room, add a disk with 'vgextend', and enlarge its thin pool with 'lvextend'", id, name);
@@ -54,9 +57,10 @@ static int refuse_second(struct nl_volume *vol)
 
 /*
  * A machine can be a member of a volume only once.  Check that before asking the cluster,
- * or it would count a member that can never come up.
+ * or it would count a member that can never come up.  With --replace, the root of a pool may
+ * still be up if its disk has failed.
  */
-static int check_not_member(struct nl *nl, const u8 *uuid)
+static int check_not_member(struct nl *nl, const u8 *uuid, bool replaces)
 {
 	struct nl_volume *all __put = NULL, *vol;
 	const char *text = UUID_TEXT(uuid);
@@ -65,7 +69,7 @@ static int check_not_member(struct nl *nl, const u8 *uuid)
 	if (ret)
 		return ret;
 	vol = list_find_text(all, uuid, text);
-	return vol ? refuse_second(vol) : EXIT_OK;
+	return !vol || (replaces && vol->is_pool && vol->fault) ? EXIT_OK : refuse_second(vol);
 }
 
 /* A member that replaces another one is of the same kind. */
@@ -133,7 +137,13 @@ static int check_place(const struct join *join, const struct raftblk_super *s)
 				    m->id, m->replaces, m->id, s->name, m->id);
 		if (m->id == join->replaces || !raftblk_addr_same(&m->addr, &s->listen))
 			continue;
-		if (s->shards || raftblk_super_is_pool(s))
+		if (raftblk_super_is_pool(s) && !join->replaces && !m->replaces)
+			return fail(REFUSED(EXISTS), "node %u already has the address of this machine. If node %u "
+				    "was this machine and has lost its disk, add --replace %u. If it has no "
+				    "copies, you can also run 'raftblk member remove %s %u' on a member. Otherwise "
+				    "choose another --addr; another port is enough. " NEW_TOKEN,
+				    m->id, m->id, m->id, s->name, m->id);
+		if (s->shards)
 			return fail(REFUSED(EXISTS), "node %u already has the address of this machine. If node %u "
 				    "was this machine and has no copies, run 'raftblk member remove %s %u' on "
 				    "a member. Otherwise choose another --addr; another port is enough. "
@@ -160,7 +170,7 @@ static int prepare_disk(const struct device *dev, const struct joiner *j)
 static int ask_about_volume(struct target *t, struct joiner *j)
 {
 	int ret = member_check_local(&j->s.listen) ?: target_connect(t, false) ?:
-		  check_not_member(t->nl, j->s.uuid);
+		  check_not_member(t->nl, j->s.uuid, j->a->opt[OPT_REPLACE]);
 
 	j->join.offers = features_of_module();
 	random_uuid(j->s.incarnation);
@@ -214,20 +224,49 @@ static int join_device(const struct device *dev, void *joiner)
 	return ret;
 }
 
+/* A joiner cannot ask who is alive.  But no other machine runs at the address of this one. */
+static int check_replaces_itself(struct joiner *j)
+{
+	const char *name = j->s.name, *node = j->a->opt[OPT_REPLACE];
+	struct join *join = &j->join;
+	const struct raftblk_addr *addr;
+	int old;
+
+	if (j->s.shards)
+		return fail(EXIT_USAGE, "--replace does not go with --vg: join without it, and then run "
+			    "'raftblk balance NAME --drain NODE' and 'raftblk member remove NAME NODE'");
+	if (node_find_listed(&join->config, name, node, &join->replaces))
+		return EXIT_USAGE;
+	old = raftblk_config_find(&join->config, join->replaces);
+	addr = old < 0 ? NULL : &join->config.member[old].addr;
+	if (addr && !raftblk_addr_same(addr, &j->s.listen))
+		return fail(REFUSED(UNSUPPORTED), "in a pool, a machine can replace only itself, and --replace "
+			    "names the one at %s. Another machine joins without --replace. Then run 'raftblk "
+			    "balance %s --drain %s' and 'raftblk member remove %s %s'", ADDRESS_TEXT(addr),
+			    name, node, name, node);
+	return EXIT_OK;
+}
+
 static int join_with_group(struct target *t, struct joiner *j)
 {
 	const struct root_join q = {
 		.vg = j->a->opt[OPT_VG], .layout = &j->join.layout, .wait = !j->a->opt[OPT_NO_WAIT],
 		.enrol = join_device, .data = j,
 	};
+	confirm_fn *confirm = j->a->opt[OPT_YES] ? confirm_unasked : confirm_name;
+	bool replaces = j->a->opt[OPT_REPLACE];
 	struct raftblk_super *s = &j->s;
 	int ret = ask_about_volume(t, j);
 
 	if (!ret && !s->shards && !raftblk_super_is_pool(s))
 		return fail(REFUSED(UNSUPPORTED), "volume '%s' has no shards; give a device instead of --vg", s->name);
-	return ret ?: check_place(&j->join, s) ?:
-	       check_name_free(t->nl, s->name, "a machine cannot have two of the same name") ?:
-	       root_join(t->nl, s, &q);
+	if (!ret && replaces)
+		ret = check_replaces_itself(j);
+	ret = ret ?: check_place(&j->join, s);
+	if (!ret && replaces)
+		ret = pool_prepare_rejoin(t->nl, s, &q, confirm);
+	return ret ?: check_name_free(t->nl, s->name, "a machine cannot have two of the same name") ?:
+	       (replaces ? pool_rejoin : root_join)(t->nl, s, &q);
 }
 
 /* ---- the command ---- */
@@ -325,7 +364,7 @@ static const struct opt join_opts[] = {
 	  "role of this member; voter by default",
 	  FOR_PLAIN },
 	{ OPT_REPLACE, "replace", "NODE",
-	  "take the place of this member", FOR_PLAIN },
+	  "take the place of this member", FOR_PLAIN | FOR_POOL },
 	{ OPT_ADOPT, "adopt", NULL,
 	  "DEV has nearly the same data as the volume; fetch only what differs", FOR_PLAIN },
 	OPT_DEF_DRY_ADOPT,
@@ -369,7 +408,8 @@ const struct verb join_verb = {
 	"former member. This machine and a member read all their data once, and only the\n"
 	"blocks that differ are sent. A plain device needs room behind the data.\n"
 	"\n"
-	"A pool takes --vg instead of DEV, and 90 % of that group's free space.\n"
+	"A pool takes --vg instead of DEV, and 90 % of that group's free space. A machine\n"
+	"that has lost its disk comes back with the command that 'member replace' prints.\n"
 	"\n"
 	"A volume with shards takes --vg instead of DEV. This machine then gets its share\n"
 	"of the shards, as with 'raftblk balance'. With --no-wait, it gets none yet.\n"

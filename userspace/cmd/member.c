@@ -46,13 +46,30 @@ static int member_list(struct target *t, const struct request *q)
 	return EXIT_OK;
 }
 
+static void explain_join(struct nl_volume *vol, u32 replaced)
+{
+	if (vol->is_pool && replaced) {
+		fprintf(stderr, "\nRun the first line on %s, with a volume group on its new disk in place of "
+			"GROUP.\nIt asks for the token, which is the second line.\n", USER_TEXT(vol, replaced));
+		return;
+	}
+	fprintf(stderr, "\nRun the first line on the new machine, with its %s and its address in place "
+		"of the words in capitals.\nIt asks for the token, which is the second line.%s\n",
+		vol->shards || vol->is_pool ? "volume group" : "device",
+		replaced ? "\nThe new member replaces the old one as soon as it has caught up. "
+			   "Until then the old one stays a\nmember. If the device holds the old "
+			   "member, add --force, which overwrites its data." : "");
+}
+
 /* Print the command for the new machine; only its device and address have to be filled in. */
 static int show_join(struct target *t, const struct request *q)
 {
 	const char *role = q->a->opt[OPT_ROLE];
 	struct nl_volume *vol __put = spec_get(t->vol);
 	char token[TOKEN_TEXT];
-	struct raftblk_addr self;
+	struct raftblk_addr self, old;
+	bool in_place = vol->is_pool && q->node &&
+			!address_from_module(&member_find(vol, q->node)->address, &old);
 	struct token plain;
 	int ret;
 
@@ -62,23 +79,19 @@ static int show_join(struct target *t, const struct request *q)
 	ret = keys_plain_token(t, &plain);
 	if (ret)
 		return ret;
-	printf("raftblk join %s %s --addr ADDRESS", ADDRESS_TEXT(&self),
-	       vol->shards || vol->is_pool ? "--vg GROUP" : "DEVICE");
+	printf("raftblk join %s %s --addr %s", ADDRESS_TEXT(&self),
+	       vol->shards || vol->is_pool ? "--vg GROUP" : "DEVICE",
+	       in_place ? ADDRESS_TEXT(&old) : "ADDRESS");
 	if (role && strcmp(role, "voter"))
 		printf(" --role %s", role);
 	if (vol->has.log_path)
 		printf(" --log-device LOG-DEVICE");
 	if (q->node)
-		printf(" --replace %u", q->node);
+		printf(" --replace %u%s", q->node, in_place ? " --yes" : "");
 	/* Not as an option, because sudo and the shell note commands. */
 	printf("\n%s\n", token_format(&plain, TOKEN_JOIN, token));
 	if (isatty(STDOUT_FILENO))
-		fprintf(stderr, "\nRun the first line on the new machine, with its %s and its address in place "
-			"of the words in capitals.\nIt asks for the token, which is the second line.%s\n",
-			vol->shards || vol->is_pool ? "volume group" : "device",
-			q->node ? "\nThe new member replaces the old one as soon as it has caught up. "
-				  "Until then the old one stays a\nmember. If the device holds the old "
-				  "member, add --force, which overwrites its data." : "");
+		explain_join(vol, q->node);
 	token_warn();
 	explicit_bzero(&plain, sizeof(plain));
 	explicit_bzero(token, sizeof(token));
@@ -98,14 +111,15 @@ static int check_shards(const struct request *q, struct nl_volume *vol, bool rep
 			    "machine without copies, see 'raftblk client add'", name, kind);
 	if (replace)
 		return fail(REFUSED(UNSUPPORTED), "%s %s, so a machine is replaced in three steps. Add the new "
-			    "one, see 'raftblk member add %s'. Run 'raftblk balance %s --drain %u' there%s. "
-			    "Then run 'raftblk member remove %s %u'", name, kind, name, name, q->node,
-			    vol->is_pool ? "" : ", and on the machines that it names", name, q->node);
+			    "one, see 'raftblk member add %s'. Run 'raftblk balance %s --drain %u' there, and on the "
+			    "machines that it names. Then run 'raftblk member remove %s %u'", name, kind, name,
+			    name, q->node, name, q->node);
 	return EXIT_OK;
 }
 
 static int member_invite(struct target *t, const struct request *q)
 {
+	confirm_fn *confirm = q->a->opt[OPT_YES] ? confirm_unasked : confirm_name;
 	struct nl_volume *vol = t->vol;
 	char why[HEALTH_TEXT];
 	int ret;
@@ -113,6 +127,9 @@ static int member_invite(struct target *t, const struct request *q)
 	if (q->node && !member_find(vol, q->node))
 		return fail(REFUSED(NOT_FOUND), "%s: no member has the node id %u; 'raftblk status' lists "
 			    "them", t->name, q->node);
+	if (q->node && t->kind == TARGET_POOL)
+		return target_open_pool(t) ?: pool_check_replacement(t->pool, q->node, confirm) ?:
+		       show_join(t, q);
 	ret = check_shards(q, vol, q->node);
 	status_members(vol);
 	if (!ret && q->node && !q->a->opt[OPT_YES] && health_needs_copy(vol, q->node, why))
@@ -337,6 +354,9 @@ const struct verb member_verb = {
 	"if only one copy of the data would be left, or if blocks are missing on this\n"
 	"machine that the removed or replaced member may have. Without a terminal, it only\n"
 	"warns.\n"
+	"\n"
+	"In a pool, 'replace' is for a machine that has lost its disk, and keeps its address.\n"
+	"It names what no other machine has, and then needs a confirmation or --yes.\n"
 	"\n"
 	"With shards, there are no roles and no 'replace'. A machine is removed only when\n"
 	"'raftblk balance --drain' has moved its copies.",

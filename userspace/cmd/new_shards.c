@@ -20,8 +20,6 @@ static const char *const not_with_shards[OPT_MAX] = {
 	[OPT_NO_UP] = "the volume has to come up; 'raftblk down' takes it down again",
 	[OPT_ELECTION] = "when the volume is up, run 'raftblk set NAME election=paxos'",
 	[OPT_ROLE] = "each machine votes, and has copies",
-	[OPT_REPLACE] = "join without it, and then run 'raftblk balance NAME --drain NODE' and 'raftblk "
-			"member remove NAME NODE'",
 };
 
 int check_device_or_group(const struct args *a)

@@ -149,6 +149,14 @@ int root_join(struct nl *nl, const struct raftblk_super *s, const struct root_jo
 /* This machine has made or joined the pool @name: report it, and start tend. */
 int pool_welcome(struct nl *nl, const char *name);
 
+/* replace.c.  On another machine: refuse if @machine answers, and ask if data goes with it. */
+int pool_check_replacement(struct pool *p, u32 machine, confirm_fn *confirm);
+/* On the machine with the new disk: check, ask, and take the old root down if that is up. */
+int pool_prepare_rejoin(struct nl *nl, const struct raftblk_super *s, const struct root_join *q,
+			confirm_fn *confirm);
+/* After that: root_join(), and bring up the devices that were attached. */
+int pool_rejoin(struct nl *nl, const struct raftblk_super *s, const struct root_join *q);
+
 /* wipe.c.  As wipe_device(), for the root of a pool or a copy in one. */
 int wipe_in_pool(struct device *dev, const struct raftblk_super *s, const struct wipe_request *q);
 /* Refuse a copy that a pool uses. */

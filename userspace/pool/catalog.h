@@ -84,11 +84,19 @@ struct thin_usage {
 	struct leftovers found;
 };
 
+/* Does a machine's volume group lack a disk? */
+enum missing_disk {
+	MISSING_NONE,
+	MISSING_BESIDE_THIN,
+	MISSING_BELOW_THIN,
+};
+
 /**
  * struct machine_profile - what a machine reports beside its record, where 0.3 does not look
  * @sector_size: of its disks
  * @host: its host name, unchecked
  * @snapshot_failed: LVM has refused its last snapshot, a short while ago
+ * @missing_disk: an enum missing_disk
  *
  * A profile may be missing or old, so zeros mean "not known", and nothing is destroyed on its word.
  */
@@ -97,6 +105,7 @@ struct machine_profile {
 	char host[POOL_HOST];
 	struct thin_usage usage;
 	u8 snapshot_failed;
+	u8 missing_disk;
 };
 
 /**

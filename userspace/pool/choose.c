@@ -20,6 +20,38 @@ bool place_is_good(const struct sight *s, const struct place *p)
 	return p->seen == SEEN_GOOD && p->own == OWN_WORKS && sight_hears(s, p->machine);
 }
 
+enum loss volume_loss_without(const struct sight *s, const struct pool_volume *v, u32 machine)
+{
+	u32 voters = 0, running = 0;
+
+	if (v->state != VOLUME_READY || !volume_place(v, machine))
+		return LOSS_NONE;
+	volume_for_each_place(p, v) {
+		if (!seen_votes(p->seen))
+			continue;
+		voters++;
+		running += p->machine != machine && sight_hears(s, p->machine) &&
+			   (p->own == OWN_WORKS || p->own == OWN_LEADERLESS);
+	}
+	if (!running)
+		return LOSS_ALL;
+	/* The group may still count a machine that has left the record. */
+	return 2 * running > max_t(u32, voters, v->copies) ? LOSS_NONE : LOSS_MAJORITY;
+}
+
+bool snapshot_is_lost_without(const struct sight *s, const struct pool_snapshot *snap, u32 machine)
+{
+	bool here = false, elsewhere = false;
+
+	snapshot_for_each_taker(t, snap) {
+		if (t->take != TAKE_HAS)
+			continue;
+		here |= t->machine == machine;
+		elsewhere |= t->machine != machine && sight_hears(s, t->machine);
+	}
+	return snap->state == SNAPSHOT_GOOD && here && !elsewhere;
+}
+
 /* Count the copies that @machine is rebuilding, and add up their @bytes. */
 static u32 rebuilds(const struct sight *s, const struct catalog *c, u32 machine, u64 *bytes)
 {

@@ -151,6 +151,14 @@ static int ask_group(struct newcomer *n, bool look)
 	return EXIT_OK;
 }
 
+/* Before it got a new disk, this machine had another id.  A group admits an address only once. */
+static u32 machine_of(const struct newcomer *n, const struct raftblk_member *m)
+{
+	bool was_here = raftblk_addr_same(&m->addr, &n->s.listen);
+
+	return was_here && !sight_machine(n->p->sight, m->machine) ? n->p->self : m->machine;
+}
+
 static int look_at_group(struct newcomer *n, struct sight_group *g)
 {
 	int ret = ask_group(n, true);
@@ -159,7 +167,7 @@ static int look_at_group(struct newcomer *n, struct sight_group *g)
 		const struct raftblk_member *m = &n->join.config.member[g->nr];
 
 		g->member[g->nr] = (struct sight_member){
-			m->id, m->machine, m->replaces,
+			m->id, machine_of(n, m), m->replaces,
 			raftblk_member_votes(m) ? SEEN_GOOD : SEEN_ARRIVING,
 		};
 	}

@@ -73,6 +73,8 @@ static void judge_away(struct judge *j, const struct sight_machine *m, bool drai
 	state(&f, m->away_ms ? CONDITION_AWAY_FOR : CONDITION_AWAY, .amount = m->away_ms);
 	advise(&f, ADVICE_START);
 	advise(&f, ADVICE_RECONNECT);
+	if (!drained)
+		advise(&f, ADVICE_REPLACE_DISK);
 	if (!catalog_copies(j->pool->catalog, m->id))
 		advise(&f, ADVICE_REMOVE_IF_GONE);
 	else if (!drained)
@@ -108,6 +110,35 @@ static void judge_thin_pool(struct judge *j, const struct pool_machine *m)
 	judge_room(j, m);
 }
 
+static u32 count_dependents(const struct pool *pool, u32 machine)
+{
+	u32 nr = 0;
+
+	catalog_for_each(r, pool->catalog, RECORD_VOLUME)
+		nr += volume_loss_without(pool->sight, &r->volume, machine) != LOSS_NONE;
+	catalog_for_each(r, pool->catalog, RECORD_SNAPSHOT)
+		nr += snapshot_is_lost_without(pool->sight, &r->snapshot, machine);
+	return nr;
+}
+
+/* All other trouble of the thin pool may follow from this, and LVM repairs none of it before. */
+static void judge_missing_disk(struct judge *j, const struct pool_machine *m)
+{
+	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_THIN_POOL_BROKEN, .machine = m->id);
+	bool below = m->profile.missing_disk == MISSING_BELOW_THIN;
+	u32 dependents = below ? count_dependents(j->pool, m->id) : 0;
+
+	state(&f, CONDITION_VG_LACKS_DISK);
+	if (below)
+		state(&f, CONDITION_THIN_PARTIAL);
+	advise(&f, ADVICE_RECONNECT_DISK);
+	if (dependents)
+		advise(&f, ADVICE_SAVE_FIRST, .count = dependents);
+	else
+		advise(&f, below ? ADVICE_REDUCE_VG_BY_FORCE : ADVICE_REDUCE_VG);
+	judge_emit(j, &f);
+}
+
 void judge_machine(struct judge *j, const struct sight_machine *m)
 {
 	const struct pool_machine *noted = catalog_machine(j->pool->catalog, m->id);
@@ -118,6 +149,8 @@ void judge_machine(struct judge *j, const struct sight_machine *m)
 		emit(j, m->id, RAFTBLK_CAUSE_NO_TEND, CONDITION_UNREPORTED, ADVICE_CHECK_TEND);
 	} else if (noted->drained && !catalog_copies(j->pool->catalog, m->id)) {
 		emit(j, m->id, RAFTBLK_CAUSE_NONE, CONDITION_DRAINED, ADVICE_REMOVE_OR_UNDRAIN);
+	} else if (noted->space.trouble && noted->profile.missing_disk) {
+		judge_missing_disk(j, noted);
 	} else {
 		judge_thin_pool(j, noted);
 		if (noted->error[0])

@@ -161,6 +161,9 @@ static void judge_no_leader(struct finding *f)
 	state(f, CONDITION_NO_LEADER);
 	state_failed(f, VOTERS);
 	advise(f, ADVICE_ASK_COPY, .on = find(f, VOTERS, ~0U));
+	/* The record forgets a machine that was replaced, but the group still counts its vote. */
+	if (2 * f->volume->nr_places <= f->volume->copies)
+		advise(f, ADVICE_RESCUE, .on = find(f, VOTERS, RUNNING));
 }
 
 static void judge_no_majority(struct finding *f)
@@ -200,6 +203,15 @@ static void judge_without_spare(struct finding *f)
 	}
 }
 
+/* The record may still have a machine that was replaced.  No other finding is about that one. */
+static bool names_former_machine(const struct finding *f)
+{
+	volume_for_each_place(p, f->volume)
+		if (!sight_machine(f->pool->sight, p->machine))
+			return true;
+	return false;
+}
+
 /* Copies are missing, and none is on its way. */
 static void judge_lacking(struct finding *f)
 {
@@ -208,7 +220,7 @@ static void judge_lacking(struct finding *f)
 	u32 out = away + find(f, WANTED, FAILED).nr + cut.nr;
 
 	f->cause = RAFTBLK_CAUSE_FEW_COPIES;
-	f->redundant = away && away == out;
+	f->redundant = away && away == out && !names_former_machine(f);
 	state(f, CONDITION_FEW_COPIES, .count = f->good, .amount = f->volume->copies);
 	state_failed(f, WANTED);
 	state_if_any(f, CONDITION_COPY_CUT_OFF, cut);

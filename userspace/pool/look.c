@@ -182,6 +182,7 @@ static void look_at_copies(struct pool *p)
 	if (p->thin->suspicion)
 		p->thin->read_at = 0;
 	s->knows_copies = !thin_refresh(p->thin, p->uuid, p->root->path);
+	s->missing_disk = p->thin->missing_disk;
 	s->space = p->thin->space;
 	s->usage = p->thin->usage;
 	s->sector_size = s->sector_size ?: device_sector_size(p->root->path);

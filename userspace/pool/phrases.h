@@ -68,6 +68,8 @@
 	X(THIN_BROKEN, "the thin pool of {hosts} has failed, or is read-only") \
 	X(THIN_MISSING, "{hosts} has no thin pool that is active") \
 	X(THIN_UNKNOWN, "LVM on {hosts} does not answer, or has no thin pool that is active") \
+	X(VG_LACKS_DISK, "the volume group of {hosts} lacks a disk") \
+	X(THIN_PARTIAL, ", which has a part of the thin pool") \
 	X(VG_FULL, "the volume group of {hosts} has no room in its metadata for more copies") \
 	X(ERROR, "{hosts} has lately reported: {error}") \
 	/* a volume */ \
@@ -121,6 +123,8 @@
 	/* machines */ \
 	X(START, "start {hosts}") \
 	X(RECONNECT, " (or repair its network, or run 'raftblk up {pool}' there)") \
+	X(REPLACE_DISK, "if it has lost its disk, 'raftblk member replace {pool} {hosts}' prints " \
+	  "the command for a new one") \
 	X(DRAIN_IF_GONE, "if it is gone for good, run 'raftblk balance {pool} --drain {hosts}'") \
 	X(REMOVE_IF_GONE, "if it is gone for good, run 'raftblk member remove {pool} {hosts}'") \
 	X(REMOVE_OR_UNDRAIN, "run 'raftblk member remove {pool} {hosts}', or 'raftblk balance " \
@@ -157,6 +161,13 @@
 	  "'raftblk up {pool}'; or give it up with 'raftblk balance {pool} --drain {hosts}'") \
 	X(ACTIVATE_THIN, "check 'pvs' and 'lvs' on {hosts}, and then run 'raftblk up {pool}' there; " \
 	  "if LVM asks for a repair, follow \"A thin pool that has failed\" in pool.md") \
+	X(RECONNECT_DISK, "if the disk can be mended, connect it and restart {hosts}") \
+	X(SAVE_FIRST, "if it is lost, first save or delete the {count} {volume or snapshot that " \
+	  "needs|volumes or snapshots that need} {hosts}, and then ask again") \
+	X(REDUCE_VG, "if it is lost, run 'vgreduce --removemissing {vg}' on {hosts}") \
+	X(REDUCE_VG_BY_FORCE, "if it is lost, and each volume has good copies elsewhere, run " \
+	  "'raftblk down {pool} --force', 'vgreduce --removemissing --force {vg}' and 'raftblk " \
+	  "up {pool}' on {hosts}, which removes its thin pool and all else that used the disk") \
 	X(FEWER_VOLUMES, "delete volumes, or let another machine join") \
 	/* a volume */ \
 	X(DELETE, "'raftblk delete {pool}/{volume}' gives it up") \

@@ -78,12 +78,25 @@ static void sign_lock(struct pool *p)
 		p->thin->read_at = 0;
 }
 
+static int open_lock(const char *name)
+{
+	return run_dir_open(FORMAT("pool-%s", name), 0600);
+}
+
+int pool_lock_early(const char *name)
+{
+	int fd = open_lock(name);
+
+	flock(fd, LOCK_EX);
+	return fd;
+}
+
 bool pool_lock(struct pool *p, u64 ms)
 {
 	u64 begin = now_ms();
 	bool told = false;
 
-	p->lock = run_dir_open(FORMAT("pool-%s", p->name), 0600);
+	p->lock = open_lock(p->name);
 	/* A user who cannot open it cannot change anything either. */
 	while (p->lock >= 0 && flock(p->lock, LOCK_EX | LOCK_NB)) {
 		if (now_ms() - begin >= ms) {

@@ -57,6 +57,9 @@ int pool_check_member(const struct pool *p);
 bool pool_lock(struct pool *p, u64 ms);
 void pool_unlock(struct pool *p);
 
+/* Take that lock before the root is up.  Closing the file that this returns releases it. */
+int pool_lock_early(const char *name);
+
 /* nl_fail() for a @volume of the pool. */
 int pooled_fail(const struct pool *p, const char *volume, int err);
 

@@ -292,6 +292,7 @@ static void code_profile(struct codec *c, struct machine_profile *p)
 	code_text(c, p->host, POOL_HOST);
 	code_usage(c, &p->usage);
 	code_u8(c, &p->snapshot_failed, true);
+	code_u8(c, &p->missing_disk, MISSING_BELOW_THIN);
 }
 
 /* Copy @slot to @d.  Return its machine, or NULL if the slot is blank, damaged or left over. */

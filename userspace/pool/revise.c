@@ -25,6 +25,7 @@ static void note_machine(struct catalog *c, const struct sight *s, const struct 
 	if (!own->space.trouble && s->now < m->failing_until)
 		own->space.trouble = THIN_FAILING;
 	strcpy(own->error, m->error);
+	own->profile.missing_disk = s->missing_disk;
 	own->profile.sector_size = s->sector_size;
 	strcpy(own->profile.host, s->host);
 	own->profile.usage = s->usage;

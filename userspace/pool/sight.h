@@ -122,6 +122,7 @@ struct sight {
 	bool set_back;
 	bool catalog_is_damaged;
 	bool knows_copies;
+	enum missing_disk missing_disk;
 	struct thin_space space;
 	struct thin_usage usage;
 	u32 nr_copies;

@@ -96,6 +96,11 @@ static int take_listing(struct thin *t, const u8 *pool, const struct lvm_listing
 		t->old_metadata = *lv;
 		t->suspicion = t->suspicion ?: SUSPECT_REPAIRED;
 	}
+	/* LVM makes no logical volume in such a group. */
+	if (l->lacks_disk) {
+		t->missing_disk = t->thin_pool.partial ? MISSING_BELOW_THIN : MISSING_BESIDE_THIN;
+		t->space.trouble = t->space.trouble ?: THIN_FAILING;
+	}
 	if (ret || !t->vg.name[0])
 		t->nr = t->nr_snapshots = 0;
 	return ret;
@@ -184,11 +189,15 @@ static int changed(struct thin *t, int ret)
 	return ret;
 }
 
-int thin_make_pool(const struct lvm *lvm, const char *name)
+struct thin_sizes {
+	u64 data;
+	u64 metadata;
+};
+
+static int plan_pool(const struct lvm *lvm, u64 reserve, struct thin_sizes *sizes)
 {
-	u64 share = (lvm_free(lvm) - min(lvm_free(lvm), ROOT_BYTES)) / 100 * POOL_PERCENT;
+	u64 share = (lvm_free(lvm) - min(lvm_free(lvm), reserve)) / 100 * POOL_PERCENT;
 	u64 metadata = lvm_round(lvm, min(max(share / METADATA_SHARE, METADATA_MIN), METADATA_MAX));
-	struct lv lv = lv_describe(&lvm->vg, LV_THIN_POOL, lvm->uuid, name, "thin");
 	char have[16], want[16];
 	/* LVM keeps as much again for a repair of the metadata. */
 	u64 least = lvm_round(lvm, POOL_BYTES_MIN) + 2 * metadata;
@@ -198,10 +207,26 @@ int thin_make_pool(const struct lvm *lvm, const char *name)
 	if (share < least)
 		return fail(REFUSED(NO_ROOM), "volume group '%s' has %s free, but a pool needs at least %s; "
 			    "'vgextend %s DISK' adds a disk", lvm->vg.name, format_size(lvm_free(lvm), have),
-			    format_size(least / POOL_PERCENT * 100 + ROOT_BYTES + MIB, want),
+			    format_size(least / POOL_PERCENT * 100 + reserve + MIB, want),
 			    lvm->vg.name);
-	lv.bytes = (share - 2 * metadata) / lvm->vg.extent * lvm->vg.extent;
-	return lv_create_thin_pool(&lv, metadata);
+	sizes->data = (share - 2 * metadata) / lvm->vg.extent * lvm->vg.extent;
+	sizes->metadata = metadata;
+	return EXIT_OK;
+}
+
+int thin_check_group(const struct lvm *lvm, u64 taken)
+{
+	return plan_pool(lvm, ROOT_BYTES + taken, &(struct thin_sizes){ 0 });
+}
+
+int thin_make_pool(const struct lvm *lvm, const char *name)
+{
+	struct lv lv = lv_describe(&lvm->vg, LV_THIN_POOL, lvm->uuid, name, "thin");
+	struct thin_sizes sizes = { 0 };
+	int ret = plan_pool(lvm, ROOT_BYTES, &sizes);
+
+	lv.bytes = sizes.data;
+	return ret ?: lv_create_thin_pool(&lv, sizes.metadata);
 }
 
 int thin_restore_pool(struct thin *t, const char *name)

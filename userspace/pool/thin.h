@@ -33,6 +33,7 @@ struct thin {
 	struct thin_space space;
 	struct thin_usage usage;
 	enum suspicion suspicion;
+	enum missing_disk missing_disk;
 	struct lv old_metadata;
 	u32 nr;
 	u32 nr_snapshots;
@@ -55,6 +56,9 @@ int thin_make_pool(const struct lvm *lvm, const char *name);
 
 /* The same for a machine that has lost its thin pool.  One that is not active is activated. */
 int thin_restore_pool(struct thin *t, const char *name);
+
+/* Refuse as thin_make_pool() would, after @taken more bytes of the group are in use. */
+int thin_check_group(const struct lvm *lvm, u64 taken);
 
 /* Remove the thin pool and all copies. */
 int thin_remove_all(const struct vg *vg, const u8 *pool);

@@ -18,7 +18,7 @@ static void add_drain(char *text, struct nl_volume *root, const char *host)
 static void tell_root_fault(const struct view *v, struct health *h)
 {
 	struct nl_member *self = member_self(v->vol);
-	const char *name = v->name;
+	const char *name = v->name, *host;
 	struct raftblk_addr addr;
 
 	h->next[0] = 0;
@@ -31,10 +31,11 @@ static void tell_root_fault(const struct view *v, struct health *h)
 	add(h->next, "check %s, then run 'raftblk down %s' and 'raftblk up %s'", v->vol->path, name, name);
 	if (!self || list_count(v->vol->members) == 1)
 		return;
-	add(h->next, "; if the disk is lost, ");
 	/* The others may not know this machine's name, or have the same one. */
-	add_drain(h->next, v->vol, address_from_module(&self->address, &addr) ? self->host :
-				   ADDRESS_TEXT(&addr));
+	host = address_from_module(&self->address, &addr) ? self->host : ADDRESS_TEXT(&addr);
+	add(h->next, "; if the disk is lost, run 'raftblk member replace %s %s' on another machine; without a "
+	    "new disk, ", name, host);
+	add_drain(h->next, v->vol, host);
 	add(h->next, " on another machine");
 }
 

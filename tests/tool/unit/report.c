@@ -8,6 +8,7 @@
 #include "../../../userspace/lib/json.h"
 #include "../../../userspace/lib/random.h"
 #include "../../../userspace/module/volume.h"
+#include "../../../userspace/pool/choose.h"
 #include "../../../userspace/pool/orders.h"
 #include "../../../userspace/pool/report.h"
 #include "unit.h"
@@ -171,13 +172,41 @@ static void test_well(void)
 	     "300 of 300 volumes lack a copy", "\n  v1 ", "\n  v300 ");
 }
 
+static void test_lost_disk(void)
+{
+	begin(3);
+	machine(2)->space.trouble = THIN_FAILING;
+	machine(2)->profile.missing_disk = MISSING_BESIDE_THIN;
+	says("a spare disk is lost", "tank DEGRADED: the volume group of n2 lacks a disk", "'vgreduce ",
+	     "!--force");
+	machine(2)->space.trouble = THIN_BROKEN;
+	machine(2)->profile.missing_disk = MISSING_BELOW_THIN;
+	says("a thin pool lacks a disk", "tank DEGRADED: ", "--removemissing --force", "!lvconvert");
+	db->copies = db->nr_places = 2;
+	says("a volume needs that thin pool", "tank DEGRADED: ", "1 volume or snapshot", "!vgreduce");
+
+	begin(3);
+	check(volume_loss_without(r->pool.sight, db, 3) == LOSS_NONE, "pool: one disk can be spared");
+	volume_place(db, 2)->own = OWN_BROKEN;
+	check(volume_loss_without(r->pool.sight, db, 3) == LOSS_MAJORITY, "pool: a second one cannot");
+	volume_place(db, 1)->seen = SEEN_ARRIVING;
+	check(volume_loss_without(r->pool.sight, db, 3) == LOSS_ALL, "pool: a learner is no other copy");
+
+	begin(3);
+	volume_place(db, 3)->machine = 9;
+	says("a record still has the replaced machine", "tank DEGRADED: db: 2 of 3 copies work");
+	db->nr_places = 1;
+	db->place[0].own = OWN_LEADERLESS;
+	says("a majority was on replaced disks", "tank STOPPED: ", "'raftblk rescue tank/db' on n1");
+}
+
 static void test_away(void)
 {
 	begin(4);
 	goes_away(3, 5 * MINUTE);
 	says("a machine is away", "tank DEGRADED: n3 has been away for 5 min, and its copy is replaced in "
 	     "25 min; 1 of 1 volume lacks a copy", "'raftblk balance tank --drain n3'", "away for 5 min",
-	     "2/3     n1, n2, n3 (away)", "!member replace", "!db:");
+	     "2/3     n1, n2, n3 (away)", "'raftblk member replace tank n3'", "!db:");
 	goes_away(3, 40 * MINUTE);
 	says("its time is over", "tank DEGRADED: ", "its copy is being replaced");
 	machine(4)->space.data = 85;
@@ -415,7 +444,7 @@ static void test_unread(void)
 	     "volumes that have a majority of their copies go on", "\n  db ", "!I/O waits");
 	field_set(r->pool.root, fault, -EIO);
 	says("the root's disk has failed", "tank FAULT: ", "'raftblk balance tank --drain n1'",
-	     "!member replace");
+	     "'raftblk member replace tank n1'");
 }
 
 static void test_service(void)
@@ -443,6 +472,7 @@ void test_report(void)
 {
 	test_well();
 	test_away();
+	test_lost_disk();
 	test_moving();
 	test_in_place();
 	test_thin();

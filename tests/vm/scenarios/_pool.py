@@ -5,7 +5,7 @@ from rblab import thin
 
 import _shards
 from _common import each
-from _page import follow
+from _page import follow, type_on
 from _shards import GROUP, logical_volumes
 
 POOL = 'tank'
@@ -69,15 +69,23 @@ def form(lab, members=None, size=None, disks=(), options=()):
     return first
 
 
+def _prepare_with_systemd(node):
+    node.load()
+    node.run(f'vgcreate {GROUP} {node.device}', timeout=120)
+
+
+def join_with_systemd(node, member):
+    _prepare_with_systemd(node)
+    _join(node, member)
+
+
 def form_with_systemd(lab, first, *others):
     """Form a pool on machines whose systemd runs tend."""
     lab.allow(*SAYS)
-    for node in first, *others:
-        node.load()
-        node.run(f'vgcreate {GROUP} {node.device}', timeout=120)
+    _prepare_with_systemd(first)
     _found(first)
     for node in others:
-        _join(node, first)
+        join_with_systemd(node, first)
 
 
 def add_client(node, member):
@@ -105,6 +113,13 @@ def await_said(lab, node, text):
         result = node.raftblk('status', POOL, check=False, timeout=120)
         return result.rc and text in ' '.join(result.out.split())
     lab.wait(said, 180, f'status to say "{text}"', every=3)
+
+
+def await_ok(lab, node):
+    try:
+        lab.wait(lambda: node.status(POOL)['state'] == 'ok', 120, 'the pool to be OK', every=3)
+    finally:
+        type_on(node, f'raftblk status {POOL}', check=False)
 
 
 def create(node, name, *options):

@@ -8,6 +8,12 @@ SAYS = (r'^device-mapper: ', r'^(Buffer )?I/O error,? (on )?dev (dm-|vd|raftblk)
         r'^raftblk.*: this (copy|member) has stopped', r'go on without its disk',
         r'^raftblk.*: \w+ on /dev/mapper/\S+ failed: error 5; check the disk',
         r'^raftblk.* may have lost data, but its superblock cannot note that')
+UNPLUGGED_SAYS = (r'attempt to access beyond end of device$', r'^vd\w: rw=')
+
+
+def unplug(node, disk):
+    node.run(f'basename $(readlink -f /sys/block/{disk}/device) '
+             '>/sys/bus/virtio/drivers/virtio_blk/unbind')
 
 
 def write(node, device, mib, letter):

@@ -15,7 +15,7 @@ TIMEOUT = 600
 
 TOP = os.path.join(os.path.dirname(__file__), '../../..')
 QUIET_SECONDS = 20
-NOT_FOR_POOLS = r"member replace|raftblk (join|wipe|upgrade|token db|(up|down) (db|one))"
+NOT_FOR_POOLS = r"member replace (db|one)|raftblk (join|wipe|upgrade|token db|(up|down) (db|one))"
 AS_NOBODY = 'setpriv --reuid=65534 --regid=65534 --clear-groups '
 
 

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 """Shards when things go wrong: interrupts, a full group, a lost copy, and a new address."""
 
+import re
+
 from rblab.oracle import Oracle
 
 import _shards
@@ -35,12 +37,23 @@ def disks_of_copies(node):
             for name, disk in map(str.split, said.splitlines()) if 'shard' in name}
 
 
+def undo_fails(node):
+    """The volume cannot be made, and LVM removes nothing.  Type the advice."""
+    node.run('mkdir /hook && cat >/hook/lvm && chmod +x /hook/lvm',
+             input='#!/bin/sh\n[ $1 != lvremove ] && exec /sbin/lvm "$@"\n')
+    said = node.run(f'PATH=/hook:$PATH raftblk {CREATE}', check=False, timeout=300)
+    advice = re.search("'(lvremove @.*)'", said.err)[1]
+    node.run(f'yes | {LVM} {advice}', timeout=120)
+    expect('after the advice', set(logical_volumes(node)), {f'{VOLUME}-shard-3'})
+
+
 def creating(n1):
     said = n1.run(f'PATH=/none $(command -v raftblk) {CREATE}', check=False)
     expect('without LVM', 'install the package lvm2' in said.err)
     n1.run(f'{LVM} lvcreate --size 1M --name {VOLUME}-shard-3 {GROUP}')
     refused(n1, CREATE, 'already exists')
     expect('after a failure halfway', set(logical_volumes(n1)), {f'{VOLUME}-shard-3'})
+    undo_fails(n1)
     n1.run(f'{LVM} lvremove --yes {copy_path(3)}')
     said = interrupt(n1, CREATE, f'test -e {copy_path(1)}', 2)
     expect('after Ctrl-C', (said.rc, logical_volumes(n1), n1.status()), (1, {}, []))
@@ -54,6 +67,7 @@ def joining(lab):
     n1, n2, n3, n4 = lab
     join = f'join n1 --token {n1.raftblk("token", VOLUME).out.strip()} --addr'
     refused(n2, f'{join} {n2.address} --vg other', "no volume group 'other'")
+    refused(n2, f'{join} {n2.address} --vg {GROUP} --replace 1', 'does not go with --vg', 2)
     n2.run('modprobe brd rd_nr=1 rd_size=32768')
     refused(n2, f'{join} {n2.address} /dev/ram0', 'give --vg VG instead')
     expect('logical volumes', logical_volumes(n2), {})
