@@ -54,6 +54,7 @@ def spare_disk_is_lost(lab, node):
     unplug(node, 'vdb')
     expect('the advice', type_advice(node, status_with(lab, node, 'lacks a disk'), 'vgreduce'),
            [f'vgreduce --removemissing {GROUP}'])
+    await_ok(lab, node)
     expect('the copies', copies(node), ['db'])
 
 
