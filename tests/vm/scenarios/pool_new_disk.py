@@ -22,7 +22,7 @@ LONG = True
 DB = '/dev/raftblk/db'
 TOKEN = '--token-file /root/token'
 SAYS = (r'^raftblk.*node \d+ at 10\.0\.0\.3', r'waiting for another raftblk command',
-        r'^raftblk.*could not be repaired')
+        r'^raftblk.*: \w+ on /dev/dm-\d+ failed: error 5', r'^raftblk.*could not be repaired')
 
 
 def set_up(lab):
