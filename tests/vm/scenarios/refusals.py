@@ -55,9 +55,11 @@ def wrong(node, cases):
 
 def fill(lab, node):
     """Leave less room than the log of a clone needs."""
-    mib = _pool.catalog(node)['machines'][0]['size'] * 91 // 100 >> 20
+    mib = _pool.catalog(node)['machines'][0]['size'] * 96 // 100 >> 20
     node.run('DM_DISABLE_UDEV=1 lvm lvcreate --name filler -V 1G --thinpool vg/tank-thin && '
              f'dd if=/dev/zero of=/dev/vg/filler bs=1M count={mib} oflag=direct', timeout=300)
+    lab.wait(lambda: _pool.catalog(node)['machines'][0]['used_percent'] >= 95, 90,
+             'tend to report it', every=3)
     _pool.await_said(lab, node, 'so it gets no new copies')
 
 
