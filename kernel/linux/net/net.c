@@ -269,15 +269,13 @@ int raftblk_net_add(struct raftblk_net *net, struct socket *sock,
  * Connect to the members of the volume, and drop the connections to those that have left.  If this
  * member itself no longer takes part, drop them all.
  */
-static void net_configure(struct raftblk_net *net)
+static noinline void net_reconfigure(struct raftblk_net *net)
 {
 	const struct raftblk_initiator *ini = net->grp->ini;
 	const struct raftblk_config *config = ini->config;
 	bool settled = raftblk_node_contact(ini).settled;
 	u32 i, config_gen = raftblk_node_contact(ini).config_gen;
 
-	if (net->config_gen == config_gen && net->settled == settled && !ini->removed)
-		return;
 	for (i = 0; i < net->nr_links; i++) {
 		u32 id = net->link[i].id;
 
@@ -307,6 +305,16 @@ static void net_configure(struct raftblk_net *net)
 		else
 			net->config_gen = 0;
 	}
+}
+
+/* This runs several times for each write, so it only looks. */
+static __always_inline void net_configure(struct raftblk_net *net)
+{
+	const struct raftblk_initiator *ini = net->grp->ini;
+
+	if (net->config_gen != raftblk_node_contact(ini).config_gen ||
+	    net->settled != raftblk_node_contact(ini).settled || ini->removed)
+		net_reconfigure(net);
 }
 
 static void net_take_incoming(struct raftblk_net *net)
