@@ -94,13 +94,16 @@ def only_copy_fails(lab):
 def hanging_copy_leaves(load, other):
     """Its disk takes no entry, so the copy hears nothing from its log."""
     node, disk = load.node, f'/dev/mapper/{GROUP}-{POOL}--{load.name}--*'
+    _pool.kill_tend(node)       # It would activate the logical volume, which resumes it.
     node.run(f'dmsetup suspend --noudevsync --nolockfs {disk}')
     node.lab.wait(lambda: any(one['name'] == load.name and one['good_copies'] == 2
                               for one in _pool.catalog(other)['volumes']), 120, 'the hang', every=3)
     fewer = other.spawn(['raftblk', 'set', f'{POOL}/{load.name}', 'copies=2', '--yes'])
     await_move(node, load.device)
     yield
+    expect('the disk still hangs', 'SUSPENDED' in node.run(f'dmsetup info {disk}').out)
     node.run(f'dmsetup resume --noudevsync {disk}')
+    _pool.start_tend(node)
     fewer.wait(300)
     expect(f'the command ends well ({fewer.err})', fewer.rc, 0)
 
