@@ -780,7 +780,7 @@ struct raftblk_disk_history {
 #define RAFTBLK_ACCESS_FORGET	6	/* its row is removed */
 #define RAFTBLK_ACCESS_SHARE	7	/* the volume is shared; no node */
 #define RAFTBLK_ACCESS_UNSHARE	8	/* it is not; the node is the writer that stays, or 0 */
-#define RAFTBLK_ACCESS_INHERIT	9	/* the node gets the row that writes with the entry's token */
+#define RAFTBLK_ACCESS_INHERIT	9	/* the node gets the row with the entry's token */
 #define RAFTBLK_ACCESS_MAX	9
 
 /**

@@ -94,7 +94,7 @@ def only_copy_fails(lab):
 def hanging_copy_leaves(load, other):
     """Its disk takes no entry, so the copy hears nothing from its log."""
     node, disk = load.node, f'/dev/mapper/{GROUP}-{POOL}--{load.name}--*'
-    _pool.kill_tend(node)       # It would activate the logical volume, which resumes it.
+    _pool.kill_tend(node)       # Its calls of LVM may resume the logical volume.
     node.run(f'dmsetup suspend --noudevsync --nolockfs {disk}')
     node.lab.wait(lambda: any(one['name'] == load.name and one['good_copies'] == 2
                               for one in _pool.catalog(other)['volumes']), 120, 'the hang', every=3)
