@@ -24,6 +24,10 @@ class Volumes(Case):
         self.assertEqual(made['capacity_bytes'], 300 * MIB)
         self.assertEqual(blkid(self.machine.file_of(made['volume_id'])), 'xfs')
 
+    def test_a_claim_prefers_no_machine(self):
+        made = self.csi.create('claim')
+        self.assertEqual(self.machine.state['volumes'][made['volume_id']]['on'], 'any')
+
     def test_the_default_is_ext4_of_1_GiB_with_three_copies(self):
         made = self.csi('CreateVolume', name='claim', volume_capabilities=[mounted()])['volume']
         self.assertEqual(made['capacity_bytes'], 1 << 30)
