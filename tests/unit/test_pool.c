@@ -151,3 +151,18 @@ REPLICA_TEST(pool_move_unclean, "a device ends with a copy that contradicts itse
 	ended(only_copy_stops(-EUCLEAN), -EIO);
 	check(!raftblk_move_is_due(&W1->rep.ini));
 }
+
+REPLICA_TEST(pool_old_wish, "a wish from before the newest open does not show a writer as idle")
+{
+	struct raftblk_msg late = { .type = RAFTBLK_MSG_WISH, .from = CLIENT(1) };
+	struct raftblk_msg_wish open = { .kind = RAFTBLK_WISH_OPEN, .nonce = 7 };
+	struct raftblk_change c = FENCE(CLIENT(1));
+
+	start_copies(3);
+	pass(2000);
+	check(!raftblk_wish_grant(&W1->rep, CLIENT(1), &open));
+	pass(200);
+	raftblk_receive_wish(&W1->rep, 0, &late);
+	c.if_idle = true;
+	check(raftblk_fence_begin(&W1->rep, &c) == -EAGAIN);
+}
