@@ -8,6 +8,7 @@
 #define PAUSE_MIN_MS	2000
 #define PAUSE_MAX_MS	120000
 #define FAILING_MS	60000
+#define BEGIN_MS	30000	/* for an idle tend to notice a new copy, and to begin it */
 #define ERROR_MS	300000	/* an error that lasts is repeated within this time */
 
 static const struct recall *recall_find(const struct memory *m, const u8 *uuid)
@@ -38,12 +39,13 @@ static struct recall *recall_of(struct memory *m, const u8 *uuid, u64 now)
 	return r;
 }
 
-static u64 bad_since(const struct recall *r, u32 machine, u64 now)
+/* For a copy that is not begun, this is in the future, because replace-after may be short. */
+static u64 bad_since(const struct recall *r, const struct place *p, u64 now)
 {
 	for (u32 i = 0; r && i < ARRAY_SIZE(r->bad); i++)
-		if (r->bad[i].machine == machine)
+		if (r->bad[i].machine == p->machine)
 			return r->bad[i].since;
-	return now;
+	return p->seen == SEEN_ABSENT ? now + BEGIN_MS : now;
 }
 
 static bool is_bad(const struct place *p)
@@ -63,7 +65,7 @@ static void watch_volume(struct memory *m, const struct pool_volume *v, u64 now)
 		if (!is_bad(p))
 			continue;
 		r->bad[nr].machine = p->machine;
-		r->bad[nr++].since = bad_since(&before, p->machine, now);
+		r->bad[nr++].since = bad_since(&before, p, now);
 	}
 }
 
@@ -133,7 +135,7 @@ u64 memory_bad_ms(const struct memory *m, const struct sight *s, const struct po
 		  const struct place *p)
 {
 	const struct sight_machine *machine = sight_machine(s, p->machine);
-	u64 ms = s->now - bad_since(recall_find(m, v->uuid), p->machine, s->now);
+	u64 ms = s->now - min(s->now, bad_since(recall_find(m, v->uuid), p, s->now));
 
 	if (!is_bad(p))
 		return 0;

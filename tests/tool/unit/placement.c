@@ -112,6 +112,25 @@ static void test_storm(void)
 	check(!pool_in_storm(&s, &c), "two that went one long after the other are none");
 }
 
+static void test_slow_begin(void)
+{
+	static struct memory m;
+	struct pool_volume *v;
+	struct place *p;
+
+	begin(4);
+	v = create(3, ON(1, 2, 3));
+	p = volume_place_add(v, 4);
+	p->wanted = true;
+	memory_watch(&m, &s, &c);
+	s.now += 20000;
+	p->seen = SEEN_SILENT;
+	memory_watch(&m, &s, &c);
+	check(!memory_bad_ms(&m, &s, v, p), "a machine gets time to begin a copy");
+	s.now += HOUR;
+	check(memory_bad_ms(&m, &s, v, p) > HOUR / 2, "but not for ever");
+}
+
 static void test_fewer(void)
 {
 	struct raftblk_config three = { .nr = 3 };
@@ -212,6 +231,7 @@ void test_placement(void)
 {
 	test_create();
 	test_storm();
+	test_slow_begin();
 	test_fewer();
 	test_leaving();
 	test_rollback();
