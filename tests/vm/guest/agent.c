@@ -556,7 +556,9 @@ int main(int argc, char **argv)
 	sessions_open();
 	while (!poweroff_wanted)
 		loop(signals);
+	/* Without ACPI, only a reboot ends QEMU. */
 	if (getpid() != 1)
-		execlp("systemctl", "systemctl", "poweroff", NULL);
+		execlp("systemctl", "systemctl",
+		       access("/sys/firmware/acpi", F_OK) ? "reboot" : "poweroff", NULL);
 	init_poweroff();
 }
