@@ -14,7 +14,7 @@ struct disk_label {
 	char name[LABEL_NAME];
 	__le32 block_size;
 	__le32 depth;
-	__le32 reserved;
+	__le32 lost_sectors;
 	__le32 crc;
 };
 
@@ -30,6 +30,7 @@ void label_encode(const struct label *l, u8 buf[LABEL_BYTES])
 		.time = cpu_to_le64(l->time),
 		.block_size = cpu_to_le32(l->block_size),
 		.depth = cpu_to_le32(l->depth),
+		.lost_sectors = cpu_to_le32(l->lost_sectors),
 	};
 
 	memcpy(d.uuid, l->moment.uuid, sizeof(d.uuid));
@@ -52,6 +53,7 @@ bool label_decode(struct label *l, const u8 buf[LABEL_BYTES])
 		.time = le64_to_cpu(d.time),
 		.block_size = le32_to_cpu(d.block_size),
 		.depth = le32_to_cpu(d.depth),
+		.lost_sectors = le32_to_cpu(d.lost_sectors),
 	};
 	memcpy(l->moment.uuid, d.uuid, sizeof(d.uuid));
 	memcpy(l->id, d.id, sizeof(d.id));

@@ -16,6 +16,8 @@
  * @depth: how many files are below this one
  * @file_bytes: the length of the whole file
  * @time: when the snapshot was made, in seconds since 1970
+ * @lost_sectors: so many were lost on the member, and a restore of this file gives zeros there
+ * @snapshot: the name of the pool's snapshot that it has, or "".  qcow2.c stores it apart
  */
 struct label {
 	char name[LABEL_NAME];
@@ -26,6 +28,8 @@ struct label {
 	u32 depth;
 	u64 file_bytes;
 	u64 time;
+	u32 lost_sectors;
+	char snapshot[RAFTBLK_NAME_LEN];
 };
 
 void label_encode(const struct label *l, u8 buf[LABEL_BYTES]);

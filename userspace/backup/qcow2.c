@@ -5,12 +5,14 @@
 #include <unistd.h>
 
 #include "../lib/error.h"
+#include "../lib/text.h"
 #include "qcow2.h"
 
 #define MAGIC			0x514649fb
 #define EXTENSION_FORMAT	0xe2792aca	/* of the backing file */
 #define EXTENSION_BITMAPS	0x23852875
 #define EXTENSION_LABEL		0x72626c6b	/* "rblk" */
+#define EXTENSION_SNAPSHOT	0x7262736e	/* "rbsn" */
 #define AUTOCLEAR_BITMAPS	1
 #define BITMAP_TRACKS_WRITES	1
 
@@ -178,6 +180,8 @@ static u32 put_extensions(const struct qcow2 *q, const struct layout *at)
 
 	label_encode(&q->label, label);
 	end = put_extension(end, EXTENSION_LABEL, label, sizeof(label));
+	if (q->label.snapshot[0])
+		end = put_extension(end, EXTENSION_SNAPSHOT, q->label.snapshot, RAFTBLK_NAME_LEN);
 	end = put_extension(end, EXTENSION_BITMAPS, &bitmaps, sizeof(bitmaps));
 	if (q->backing[0])
 		end = put_extension(end, EXTENSION_FORMAT, "qcow2", strlen("qcow2"));
@@ -282,12 +286,13 @@ int qcow2_write_end(const struct qcow2 *q, struct sink *out)
 
 /* ---- reading ---- */
 
-/* The part of the first cluster that is in use */
+/* The part of the first cluster that is in use.  Release 0.3 reads no more than this. */
 struct head {
 	struct header header;
 	struct extension extension;
 	u8 label[LABEL_BYTES];
-	char rest[128];
+	struct extension second;
+	char rest[120];
 };
 
 const char *qcow2_read_head(int fd, struct label *l, char backing[BACKING_NAME])
@@ -306,6 +311,11 @@ const char *qcow2_read_head(int fd, struct label *l, char backing[BACKING_NAME])
 	length = be32toh(h.header.backing_length);
 	if (!label_decode(l, h.label) || length >= BACKING_NAME || offset > sizeof(h) - length)
 		return "has a damaged header";
+	if (be32toh(h.second.type) == EXTENSION_SNAPSHOT) {
+		memcpy(l->snapshot, h.rest, sizeof(l->snapshot) - 1);
+		if (snapshot_name_problem(l->snapshot))
+			return "has a damaged header";
+	}
 	snprintf(backing, BACKING_NAME, "%.*s", (int)length, (char *)&h + offset);
 	if ((u64)st.st_size < l->file_bytes)
 		return "was cut off";
