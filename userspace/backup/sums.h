@@ -19,6 +19,12 @@
  */
 int sums_below(const struct base *b, char below[SUMS_TEXT]);
 
+/*
+ * Get the @sum that @file should have.  Return NULL, or words that follow its name.  @below has the
+ * lines for the files below, and gets that for @file; NULL if they are not known.
+ */
+const char *sums_read(int dir, const char *file, char sum[SINK_SUM_TEXT], char *below);
+
 /* The .sha256 for @file, which has the SHA-256 @sum in hex */
 void sums_text(char text[SUMS_TEXT], const char *sum, const char *file, const char *below);
 

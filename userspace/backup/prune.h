@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* --keep: deleting old chains.  Documentation/internals/backup.md has the rules. */
+#ifndef RAFTBLK_TOOL_BACKUP_PRUNE_H
+#define RAFTBLK_TOOL_BACKUP_PRUNE_H
+
+#include "../../kernel/core/base/port.h"
+
+/*
+ * Delete each chain in the directory @path after which @keep good backups follow.  The caller has
+ * just written @newest_file, and holds the lock.  It may be killed at any point.  Return EXIT_OK or
+ * an exit code.
+ */
+int prune_chains(const char *path, const char *newest_file, u32 keep);
+
+#endif /* RAFTBLK_TOOL_BACKUP_PRUNE_H */

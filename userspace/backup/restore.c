@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <fcntl.h>
+#include <libgen.h>
+#include <unistd.h>
+
+#include "../lib/error.h"
+#include "../lib/file.h"
+#include "check.h"
+#include "qemu_img.h"
+#include "restore.h"
+
+/* ---- which backup ---- */
+
+static int find_last(struct restore *r)
+{
+	if (!r->inv.nr)
+		return fail(REFUSED(NOT_FOUND), "%s has no backups; they have names such as 0001.qcow2", r->dir);
+	r->top = &r->inv.backup[r->inv.nr - 1];
+	inventory_for_each(b, &r->inv) {
+		const struct label *last = &r->top->label;
+		bool other = strcmp(b->label.name, last->name);
+
+		if (b->has_label && r->top->has_label && (other || b->label.time > last->time))
+			return fail(EXIT_ERROR, "%s/%s is the last file, but %s %s. Name the file that you want; "
+				    "'raftblk backups' lists them", r->dir, r->top->file, b->file,
+				    other ? "is of another volume" : "has a later time");
+	}
+	return EXIT_OK;
+}
+
+static int find_file(struct restore *r, const char *path)
+{
+	r->top = inventory_find(&r->inv, basename(strdupa(path)));
+	return r->top ? EXIT_OK :
+	       fail(EXIT_ERROR, "%s has not the name of a backup, such as 0001.qcow2. A backup from a pipe has no "
+		    "sum, so restore it with qemu-img; see " DOCUMENTS "/backup.md", path);
+}
+
+static int find_top(struct restore *r, const char *path)
+{
+	struct stat st;
+
+	if (stat(path, &st))
+		return fail(errno == ENOENT ? REFUSED(NOT_FOUND) : code_of(errno), "%s: %m", path);
+	snprintf(r->dir, sizeof(r->dir), "%s", S_ISDIR(st.st_mode) ? path : dirname(strdupa(path)));
+	for (size_t len = strlen(r->dir); len > 1 && r->dir[len - 1] == '/';)
+		r->dir[--len] = 0;
+	return inventory_open(&r->inv, r->dir) ?:
+	       S_ISDIR(st.st_mode) ? find_last(r) : find_file(r, path);
+}
+
+/* ---- whether it is sound ---- */
+
+static int refuse(const struct restore *r, const struct backup *bad, const char *why)
+{
+	return fail(REFUSED(DAMAGED), "%s/%s %s. So %s cannot be restored; 'raftblk backups --check' says "
+		    "which files can", r->dir, bad->file, why, bad == r->top ? "it" : r->top->file);
+}
+
+/* A mark does not count, because the right file may be back. */
+static int refuse_flaws(const struct restore *r)
+{
+	const struct backup *oldest = NULL;
+
+	for (const struct backup *b = r->top; b; b = b->below)
+		if (b->flaw[0])
+			oldest = b;
+	return oldest ? refuse(r, oldest, oldest->flaw) : EXIT_OK;
+}
+
+int restore_check(const struct restore *r)
+{
+	check_chain(&r->inv, r->top);
+	return refuse_flaws(r);
+}
+
+/* Count the clusters that @b stores, and no file above it has.  @covered: a bit for each cluster */
+static int measure_file(struct restore *r, const struct backup *b, u64 tables, u8 *covered)
+{
+	int fd __close = openat(r->inv.dir, b->file, O_RDONLY | O_CLOEXEC);
+	static u64 place[TABLE_CLUSTERS];
+
+	for (u64 table = 0; table < tables; table++, covered += TABLE_CLUSTERS / 8) {
+		int found = qcow2_read_table(fd, &b->label, table, place);
+
+		if (found < 0)
+			return refuse(r, b, "has a table that is damaged, or cannot be read");
+		for (u32 i = 0; found && i < TABLE_CLUSTERS; i++) {
+			if (place[i] == CLUSTER_ABSENT || covered[i / 8] & 1 << i % 8)
+				continue;
+			covered[i / 8] |= 1 << i % 8;
+			r->data_bytes += place[i] == CLUSTER_ZEROS ? 0 : CLUSTER_BYTES;
+		}
+	}
+	return EXIT_OK;
+}
+
+static int measure(struct restore *r)
+{
+	u64 tables = DIV_ROUND_UP(r->top->label.moment.sectors, TABLE_CLUSTERS * CLUSTER_SECTORS);
+	u8 *covered __free = zalloc(tables * TABLE_CLUSTERS / 8);
+	int ret = EXIT_OK;
+
+	for (const struct backup *b = r->top; b && !ret; b = b->below)
+		ret = measure_file(r, b, tables, covered);
+	return ret;
+}
+
+int restore_open(struct restore *r, const char *path)
+{
+	*r = (struct restore){ };
+	return find_top(r, path) ?: refuse_flaws(r) ?: measure(r) ?: qemu_img_require();
+}
+
+/* ---- writing ---- */
+
+/* A program that copies to the directory takes no lock.  What --keep deletes stays open. */
+static int check_unchanged(const struct restore *r)
+{
+	struct stat now;
+
+	for (const struct backup *b = r->top; b; b = b->below)
+		if (!fstatat(r->inv.dir, b->file, &now, 0) &&
+		    (now.st_size != b->stat.st_size ||
+		     memcmp(&now.st_mtim, &b->stat.st_mtim, sizeof(now.st_mtim))))
+			return fail(EXIT_ERROR, "%s/%s was changed during the restore", r->dir, b->file);
+	return EXIT_OK;
+}
+
+int restore_write(const struct restore *r, int fd)
+{
+	int ret = qemu_img_convert(r->inv.dir, r->top->file, fd, r->data_bytes);
+
+	if (!ret && fsync(fd))
+		return fail(EXIT_ERROR, "cannot flush the volume: %m");
+	return ret ?: check_unchanged(r);
+}
