@@ -608,10 +608,12 @@ attribute-sets:
         value: 13
         type: u32
         enum: role
+        doc: This member's role in Raft.
       -
         name: term
         value: 14
         type: u64
+        doc: The current term.
       -
         name: leader
         value: 15
@@ -1388,6 +1390,7 @@ attribute-sets:
         name: bytes
         value: 4
         type: u64
+        doc: Length of the range.
       -
         name: mended
         value: 5
@@ -1471,11 +1474,13 @@ attribute-sets:
         name: id
         value: 2
         type: u32
+        doc: Its node id.
       -
         name: flags
         value: 3
         type: u32
         enum: member-flag
+        doc: Its rights.
       -
         name: address
         value: 4
@@ -1520,7 +1525,9 @@ attribute-sets:
         name: lag-bytes
         value: 10
         type: u64
-        doc: Payload of those entries; only the leader knows it.
+        doc: |
+          Payload of those entries, or their room in the log if they are more than 4096.  Only the
+          leader knows it, while its log has them.
       -
         name: heard
         value: 11
@@ -1532,32 +1539,39 @@ attribute-sets:
         type: u8
         checks:
           max: 1
+        doc: 1 if the control connection to it is up.
       -
         name: connected-data
         value: 13
         type: u8
         checks:
           max: 1
+        doc: 1 if the data connection to it is up.
       -
         name: tx-bytes
         value: 14
         type: u64
+        doc: Bytes sent to it.
       -
         name: rx-bytes
         value: 15
         type: u64
+        doc: Bytes received from it.
       -
         name: tx-messages
         value: 16
         type: u64
+        doc: Messages sent to it.
       -
         name: rx-messages
         value: 17
         type: u64
+        doc: Messages received from it.
       -
         name: reconnects
         value: 18
         type: u64
+        doc: How often a connection to it was made again.
       -
         name: last-error
         value: 19
@@ -1582,8 +1596,9 @@ attribute-sets:
         name: lag-time
         value: 22
         type: u64
-        doc: >-
-          Age in ms of the oldest entry that it has not acknowledged yet.
+        doc: |
+          Age in ms of the oldest entry that it has not acknowledged yet, but at most since the
+          leader's election.  It may be too high by 50 ms, and a long one by a seventh.
       -
         name: runs-at
         value: 23
@@ -1640,8 +1655,9 @@ attribute-sets:
         name: writes
         value: 39
         type: u8
-        doc: >-
-          1 if it has the right to write.  A member that has stopped knows this only of itself.
+        doc: |
+          1 if it has the right to write.  A machine that has died may keep it until it is back.
+          A member that has stopped knows this only of itself.
         checks:
           max: 1
       -

@@ -87,15 +87,14 @@ check "every reference leads to a definition, and each of these is used" referen
 documented()
 {
 	python3 - "$TOP" <<'PY'
-import json, re, sys
+import json, sys
 top = sys.argv[1]
 schema = json.load(open(f"{top}/userspace/dist/status.schema.json"))
-text = open(f"{top}/Documentation/status-json.md").read()
-words = set(re.findall(r"`([a-z_]+)`", text))
 counters = ("stats", "latency")     # described as a whole
 missing = [f"{name}.{key}" for name, part in schema["$defs"].items()
-           for key in part["properties"] if key not in words and name not in counters]
-sys.exit(f"not in status-json.md: {missing}" if missing else 0)
+           for key, field in part["properties"].items()
+           if not field.keys() & {"description", "$ref"} and name not in counters]
+sys.exit(f"the schema does not describe: {missing}" if missing else 0)
 PY
 }
 check "every field is documented" documented

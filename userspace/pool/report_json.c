@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* A report as JSON.  Documentation/status-json.md explains the fields. */
+/* A report as JSON.  dist/status.schema.json explains the fields. */
 #include "../lib/json.h"
 #include "../lib/random.h"
 #include "report_internal.h"
