@@ -123,7 +123,7 @@ lint: deps			## checkpatch, sparse, W=1, shellcheck, flake8, mypy
 	@tests/lint/run
 
 lab: deps all			## three VMs to play with
-	@tests/vm/lab up 3
+	@tests/vm/lab up 3 --tutorial
 
 lab-shell:			## a shell in one of them: N=2
 	@tests/vm/lab shell $(or $(N),1)

@@ -178,7 +178,8 @@ const struct verb attach_verb = {
 	.help =
 	"With POOL/NAME, the volume becomes /dev/raftblk/NAME, now and at each boot. This works\n"
 	"on each machine of the pool, and on its clients. If this machine has a copy, reads come\n"
-	"from its own disk. A copy that it gets later is used after 'detach' and 'attach'.\n"
+	"from its own disk. Until a pool of 0.3 is upgraded, a copy that arrives later is used\n"
+	"only after 'detach' and 'attach'.\n"
 	"\n"
 	"With HOST, this machine becomes a client of a volume or of a pool.\n"
 	"HOST is the name or address of any member. The token is from 'raftblk client add'.\n"

@@ -486,16 +486,7 @@ const struct verb create_verb = {
 	.pools = POOLS_BY_FULL_NAME,
 	.on = { [TARGET_OTHER] = create_root, [TARGET_POOLED] = create_pooled },
 	.help =
-	"Formats DEV and brings up volume NAME, with this machine as its only member. The\n"
-	"volume can be used at once as /dev/raftblk/NAME. Other machines join with the token.\n"
-	"\n"
-	"A device that is in use, has data on it or is below 11 MiB is refused, and nothing\n"
-	"on it changes. If the volume cannot come up, what was written is erased again.\n"
-	"\n"
-	"With --adopt, the data on DEV becomes the content of the volume. Only its front moves,\n"
-	"which takes seconds. DEV needs room behind the data; the command says how much. It\n"
-	"finds the size of ext4, XFS, btrfs, LVM and a disk with GPT. All other data needs\n"
-	"--size. If it is interrupted, run it again. 'raftblk release' is the way back.\n"
+	"If in doubt, make a pool and a volume in it; 'raftblk help pool' has the steps.\n"
 	"\n"
 	"With --pool and --vg, NAME becomes a pool, which takes 90 % of the group's free space.\n"
 	"Other machines join it once. Then 'raftblk create POOL/NAME --size SIZE' makes a\n"
@@ -507,6 +498,18 @@ const struct verb create_verb = {
 	"have promised the least. A majority of the copies is enough to begin with: a machine\n"
 	"that is away makes its copy when it is back.\n"
 	"\n"
+	"With DEV, NAME becomes a plain volume, which can never move into a pool. The command\n"
+	"formats DEV, with this machine as the only member. The volume can be used at once as\n"
+	"/dev/raftblk/NAME. Other machines join with the token.\n"
+	"\n"
+	"A device that is in use, has data on it or is below 11 MiB is refused, and nothing\n"
+	"on it changes. If the volume cannot come up, what was written is erased again.\n"
+	"\n"
+	"With --adopt, the data on DEV becomes the content of the volume. Only its front moves,\n"
+	"which takes seconds. DEV needs room behind the data; the command says how much. It\n"
+	"finds the size of ext4, XFS, btrfs, LVM and a disk with GPT. All other data needs\n"
+	"--size. If it is interrupted, run it again. 'raftblk release' is the way back.\n"
+	"\n"
 	"With --vg, --shards and --size, the volume is split into shards, each on a logical\n"
 	"volume. Machines that join take their share of them, so the volume can grow beyond\n"
 	"the disks of any one machine. --log-size is then that of each shard.\n"
@@ -514,5 +517,5 @@ const struct verb create_verb = {
 	"The others must be able to reach --addr, so it cannot begin with 127. raftblk(8) says\n"
 	"more under FORMATTING, A LOG DEVICE, LARGE WRITES, ADOPTING and SHARDS.\n"
 	"\n"
-	"Example: raftblk create vol0 /dev/vdb --addr 10.0.0.1",
+	"Example: raftblk create tank/vol0 --size 100G",
 };

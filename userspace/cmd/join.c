@@ -417,5 +417,5 @@ const struct verb join_verb = {
 	"With --replace, this member gets the role of NODE in one step, when it has caught up.\n"
 	"Until then NODE keeps it. raftblk(8) says more under FORMATTING and WITNESSES.\n"
 	"\n"
-	"Example: raftblk join 10.0.0.1 /dev/vdb --addr 10.0.0.2",
+	"Example: raftblk join 10.0.0.1 --vg vg --addr 10.0.0.2",
 };

@@ -84,7 +84,7 @@ const struct verb token_verb = {
 	"member is removed or replaced, and with 'raftblk key rotate'. A TIME without a unit\n"
 	"is in seconds.\n"
 	"\n"
-	"Example: raftblk token vol0 --once | ssh n2 raftblk join 10.0.0.1 /dev/vdb \\\n"
+	"Example: raftblk token tank --once | ssh n2 raftblk join 10.0.0.1 --vg vg \\\n"
 	"             --addr 10.0.0.2 --token-file -",
 };
 

@@ -379,6 +379,6 @@ const struct verb service_verb = {
 	"Example: raftblk service vol0 --mount /var/lib/postgresql --start postgresql\n"
 	"First copy the data to the volume; see\n"
 	DOCUMENTS "/failover.md\n"
-	"For LUKS, LVM, mount options and several volumes, see service-shapes.md there.\n"
+	"That page also has LUKS, LVM, mount options and several volumes.\n"
 	"raftblk(8) says more about the options under SERVICES.",
 };

@@ -293,7 +293,7 @@ static int check_content(const struct service_mount *m)
 		sd_device_get_property_value(dev, "ID_FS_USAGE", &usage);
 	if (!strcmp(usage, "crypto") || !strcmp(usage, "raid"))
 		ret = fail(EXIT_ERROR, "%s cannot be mounted, because it %s. Name the unit that opens it with "
-			   "--layer; see " DOCUMENTS "/service-shapes.md", m->what,
+			   "--layer; see " DOCUMENTS "/failover.md", m->what,
 			   *usage == 'c' ? "is encrypted" : "is a part of a volume group or an array");
 	sd_device_unref(dev);
 	return ret;

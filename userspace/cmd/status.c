@@ -206,7 +206,7 @@ const struct verb status_verb = {
 	"exit code is that of the worst volume. With --json, it does not tell the state.\n"
 	"\n"
 	DOCUMENTS "/verdict.md\n"
-	"lists all causes, and status-json.md beside it explains the fields of --json.",
+	"lists all causes, and status-json.md beside it explains --json.",
 };
 
 const struct verb metrics_verb = {

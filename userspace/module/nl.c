@@ -455,7 +455,7 @@ int nl_open_any(struct nl *nl, bool quiet)
 	return fail(EXIT_NO_MODULE, "the kernel module raftblk is not loaded, and 'modprobe raftblk' could not "
 		    "load it. 'dkms status raftblk' says whether it was built for this kernel; if not, "
 		    "install linux-headers-$(uname -r). 'Key was rejected' means Secure Boot: see "
-		    DOCUMENTS "/secure-boot.md");
+		    DOCUMENTS "/install.md");
 }
 
 int nl_open(struct nl *nl, bool quiet)

@@ -126,8 +126,7 @@ class Lab:
             self.net.start(about['nodes'])
             for node in self.nodes:
                 os.makedirs(node.folder)
-                for disk, size in zip(node.disks, self._disk_sizes()):
-                    disk.create(size)
+                self.replace_disks(node)
                 if node.system:
                     node.system.create()
                 node.power_on()
@@ -210,6 +209,13 @@ class Lab:
 
     def disk_names(self):
         return ['disk', *self.about['extra_disks']]
+
+    def replace_disks(self, node):
+        """Give a machine blank disks, except for that of its system."""
+        if node.alive():
+            raise LabError(f'{node.name} is running')
+        for disk, size in zip(node.disks, self._disk_sizes()):
+            disk.create(size)
 
     def _disk_sizes(self):
         return [parse_size(self.about['disk']) + once.extra_bytes(),

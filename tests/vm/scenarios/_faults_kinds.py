@@ -171,7 +171,7 @@ def member_sector(r, structure):
 
 
 def both_superblocks(r):
-    """recovery-metadata.md: nothing of this copy can be used.  But it has to stay, or be named."""
+    """recovery.md: nothing of this copy can be used.  But it has to stay, or be named."""
     volume = r.pick_volume()
     device = copy_of(r, volume)
     r.get_busy()

@@ -5,7 +5,7 @@ import re
 import struct
 
 from _common import expect
-from _page import commands, follow
+from _page import commands, follow, scaled
 from _pool import POOL
 
 PAGE = 'recovery-lvm.md'
@@ -53,6 +53,6 @@ def repair_group(lab, node):
         node.run(command, timeout=300)
         node.raftblk('up', POOL, timeout=900)
     else:
-        expect('the command of the page', commands(HEADING, PAGE)[0][1], command)
-        follow(lab, PAGE, HEADING, on=node)
+        expect('the command of the page', scaled(commands(HEADING, PAGE)[0][1]), command)
+        follow(lab, PAGE, HEADING, on=node, adapt=scaled)
     return said

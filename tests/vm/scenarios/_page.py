@@ -22,6 +22,11 @@ def commands(heading, page):
     return [(who, command.replace(f'\n{indent}', '\n')) for indent, who, command in found]
 
 
+def scaled(command):
+    """The command for a machine with one small disk, where each GiB of the page is a MiB."""
+    return re.sub(r'(?<= )(\d+)G\b', r'\1M', command).replace('/dev/vdb', '/dev/vda')
+
+
 def show(text):
     print(re.sub(r'(?m)^(?=.)', '#         ', text), end='', flush=True)
 

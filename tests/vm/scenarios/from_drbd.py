@@ -3,7 +3,7 @@
 
 from _adopt import unattended
 from _common import VOLUME, expect, members
-from _page import follow
+from _page import follow, scaled
 from _service import LOST_SAYS, put_unit, runs_on, says
 
 LAB = {'nodes': 3, 'disk': '64M', 'extra_disks': {'b': '700M'}, 'mem': 384, 'systemd': [1, 2],
@@ -31,6 +31,10 @@ drbdadm create-md r0; drbdadm up r0
 APP = r'''[Service]
 ExecStart=/bin/sh -c 'cd /srv/data; while sleep 0.5; do wc -l <log >>log; sync log; done'
 '''
+
+
+def with_small_witness(command):
+    return unattended(scaled(command))
 
 
 def lines(node, path='/srv/data/log'):
@@ -89,7 +93,7 @@ def run(lab):
     follow(lab, PAGE, '3. Adopt the disk of n1', adapt=unattended)
     runs_on(n1)
     count = goes_on(lab, n1, count)
-    follow(lab, PAGE, '4. Add n2, and a witness', adapt=unattended)
+    follow(lab, PAGE, '4. Add n2, and a witness', adapt=with_small_witness)
     expect('members', sorted(members(n1).values()), ['voter', 'voter', 'witness'])
     count = goes_on(lab, n1, count)
     back_up(lab, count)
@@ -105,7 +109,7 @@ def run(lab):
     lab.wait(lambda: 'waits, because n2' in says(n1), 120, 'its daemon', every=2)
     n2.raftblk('service', 'move', VOLUME, timeout=120)
     count = goes_on(lab, n1, count)
-    follow(lab, PAGE, 'The way back, at any later time', adapt=unattended)
+    follow(lab, PAGE, 'The way back, at any later time', adapt=with_small_witness)
     goes_on(lab, n1, count)
     lab.wait(lambda: n2.run('drbdadm cstate r0').out.strip() in ('SyncTarget', 'Connected'), 60,
              'DRBD to copy to n2', every=2)

@@ -6,7 +6,7 @@ import re
 import _pool
 import _thin_faults
 from _common import expect, refused, shell_refused
-from _page import commands, obey, type_on
+from _page import commands, obey, scaled, type_on
 from _pool import POOL, SMALL, attach, create
 from _pool_rescue import attached
 from _service import put_unit
@@ -109,7 +109,7 @@ def with_reboot(lab):
     join = invite(lab, '--yes').replace('GROUP', GROUP)
     (_, vgcreate), _, (_, on_page) = commands('A new disk', 'recovery-disk.md')
     expect('the command of the page', on_page, join)
-    type_on(n3, vgcreate)
+    type_on(n3, scaled(vgcreate))
     shell_refused(n3, f'{join.partition(" --replace")[0]} {TOKEN}', 'add --replace 3')
     shell_refused(n3, f'{join.replace(" --yes", "")} {TOKEN}', 'nothing was done')
     expect('logical volumes', logical_volumes(n3), {})

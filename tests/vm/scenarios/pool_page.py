@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0
-"""The commands of pool.md, word for word.  pool_full has those for a full thin pool."""
+"""The commands of pool.md, with smaller sizes.  pool_full has those for a full thin pool."""
 
 import _pool
 from _common import expect
-from _page import follow
+from _page import follow, scaled
 from _pool import POOL, copies
 from _shards import logical_volumes
 
@@ -17,10 +17,12 @@ def run(lab):
     lab.allow(*_pool.SAYS)
     for node in lab:
         _pool.load(node)
-    follow(lab, _pool.PAGE, 'Form the pool', 'Make and use a volume', after=_pool.stand_in)
+    follow(lab, _pool.PAGE, 'Form the pool', 'Make and use a volume', after=_pool.stand_in,
+           adapt=scaled)
     expect('copies', [copies(node) for node in lab], [[]] * 4)
     follow(lab, _pool.PAGE, 'When a machine is lost')
     expect('replace-after', _pool.catalog(n3)['replace_after'], 2 * 3600 * 1000)
+    _pool.create(n1, 'logs', '--size', '16M')
     follow(lab, _pool.PAGE, 'Remove a machine')
     expect('logical volumes of n2', logical_volumes(n2), {})
     expect('copies', [copies(node) for node in (n1, n3, n4)], [['logs']] * 3)

@@ -11,7 +11,7 @@ from rblab.oracle import Oracle
 
 import _pool
 from _common import expect, refused
-from _page import follow, type_on
+from _page import follow, scaled, type_on
 from _pool import POOL, SMALL, attach, places
 from _pool_rescue import cut_power, start
 from _shards import GROUP
@@ -73,7 +73,8 @@ def join_with_large_sectors(node, member):
 
 def choose_machines(lab):
     n5 = lab.node(5)
-    follow(lab, PAGE, 'Choose the machines', adapt=lambda command: f'{command} --log-size 4M')
+    follow(lab, PAGE, 'Choose the machines',
+           adapt=lambda command: f'{scaled(command)} --log-size 4M')
     expect('web is where it was told', places(n5)['web'] > {2, 3})
     said = _pool.create(n5, 'vm', *SMALL, '--block-size', '512', '--copies', '1')
     expect('n5 is not even tried', (5 in places(n5)['vm'], said.err), (False, ''))

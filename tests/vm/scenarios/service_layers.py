@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""A service on LVM on LUKS, with mount options and a second volume, as service-shapes.md says."""
+"""A service on LVM on LUKS, with mount options and a second volume, as failover.md says."""
 
 from _common import expect, form
 from _service import BEAT, LOST_SAYS, Beats, holds, put_unit, runs_on, says

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""The commands of shards.md, word for word.  It starts tend itself, as systemd would."""
+"""The commands of shards.md, with smaller sizes.  It starts tend itself, as systemd would."""
 
 import re
 import signal
@@ -8,7 +8,7 @@ from rblab.lab import Together
 
 import _shards
 from _common import DEVICE, VOLUME, expect
-from _page import commands, follow, show, type_in
+from _page import commands, follow, scaled, show, type_in
 
 LAB = {'nodes': 5, 'disk': '128M', 'mem': 256}
 TIMEOUT = 1200
@@ -17,13 +17,19 @@ LONG = True
 PAGE = 'shards.md'
 
 
+def for_lab(command):
+    """The logs have to be small too, and there is no udev."""
+    command = scaled(command).replace(' --addr 10.0.0.1', ' --log-size 4M --addr 10.0.0.1')
+    return command.replace(f'/dev/raftblk/{VOLUME}', DEVICE)
+
+
 def follow_with(lab, heading, before):
     """before: {the beginning of a line: what to call first}"""
     for who, command in commands(heading, PAGE):
         for beginning, call in before.items():
             if f'{who}# {command}'.startswith(beginning):
                 call()
-        type_in(lab, [(who, command)], together=True)
+        type_in(lab, [(who, command)], together=True, adapt=for_lab)
 
 
 def tend(node):
@@ -100,7 +106,7 @@ def type_all(lab, tends):
     expect_copies(lab, {1: 3, 2: 3, 3: 3, 4: 3})
     _shards.await_quiet(lab, [lab.node(number) for number in _shards.places(n1)[1]])
     grow_without_room(lab)
-    follow(lab, PAGE, 'Grow')
+    follow(lab, PAGE, 'Grow', adapt=for_lab)
     drain(lab, tends)
     expect('shares', _shards.shares(n5), {1: 3, 3: 3, 4: 3, 5: 3})
     expect('logical volumes', _shards.logical_volumes(n2), {})
