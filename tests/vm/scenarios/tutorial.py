@@ -77,10 +77,14 @@ def follow_monitoring(lab):
     for proof in ('grep "tank is degraded root .*n3" /run/mails',
                   f'grep "^raftblk_pool_state.*degraded" {COLLECTED}/raftblk.prom'):
         lab.wait(lambda proof=proof: not n1.run(proof, check=False).rc, 120, proof, every=3)
+    n1.run('systemctl stop raftblk-monitor raftblk-metrics.timer raftblk-metrics', timeout=120)
 
 
 def run(lab):
-    lab.allow(r'because .* has it open', r'^raftblk.*node \d+ at 10\.0\.0\.3', *_pool.SAYS)
+    lab.allow(r'because .* has it open', r'^raftblk.*node \d+ at 10\.0\.0\.3', *_pool.SAYS,
+              r"waiting for (another raftblk command|'lvm )")
     lab.load()
     follow_tutorial(lab)
     follow_monitoring(lab)
+    for node in lab.nodes[:2]:      # without n3, each needs the other
+        node.raftblk('down', _pool.POOL, '--force', timeout=120)
