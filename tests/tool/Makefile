@@ -13,7 +13,7 @@ TOOL := $(filter-out $(OUT)/cmd/main.o,$(call objects,../../userspace,$(OUT),*/*
 	$(call objects,../../kernel/core,$(OUT)/core,*/*)
 
 all: $(OUT)/toolunit $(OUT)/mkring $(OUT)/mkjoiner $(OUT)/nlbad $(OUT)/invite $(OUT)/tear \
-     $(OUT)/tear_moves $(OUT)/cut $(OUT)/mkbackup $(OUT)/salvage $(OUT)/eio.so
+     $(OUT)/tear_moves $(OUT)/cut $(OUT)/mkbackup $(OUT)/chains $(OUT)/salvage $(OUT)/eio.so
 
 $(OUT)/toolunit: $(wildcard unit/*) $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -o $@ unit/*.c $(TOOL) $(LDLIBS)
@@ -24,8 +24,8 @@ $(OUT)/mkring: mkring.c $(TOOL)
 $(OUT)/mkjoiner: mkjoiner.c $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -o $@ mkjoiner.c $(TOOL) $(LDLIBS)
 
-$(OUT)/mkbackup: mkbackup.c $(TOOL) $(wildcard ../../userspace/*/*.h)
-	$(CC) $(CFLAGS) -o $@ mkbackup.c $(TOOL) $(LDLIBS)
+$(OUT)/mkbackup $(OUT)/chains: $(OUT)/%: %.c $(TOOL) $(wildcard ../../userspace/*/*.h)
+	$(CC) $(CFLAGS) -o $@ $< $(TOOL) $(LDLIBS)
 
 # For machines that have the module loaded; not run here.
 $(OUT)/nlbad: nlbad.c $(TOOL) $(wildcard ../../userspace/*/*.h)

@@ -23,7 +23,7 @@
 #include "../pool/admin.h"
 #include "../pool/copy.h"
 #include "adopt.h"
-#include "args.h"
+#include "create.h"
 #include "large_writes.h"
 #include "new_member.h"
 #include "new_shards.h"
@@ -415,11 +415,10 @@ static int parse_on(struct pool *p, const struct args *a, u32 copies, struct pla
 	return ret;
 }
 
-static int create_pooled(struct target *t, const struct args *a)
+int create_describe_pooled(struct target *t, const struct args *a, struct pool_volume *v,
+			   struct placement *where)
 {
-	struct placement where;
-	struct pool_volume v;
-	int ret = parse_pooled(a, &v) ?: target_open_pool(t);
+	int ret = parse_pooled(a, v) ?: target_open_pool(t);
 
 	if (ret)
 		return ret;
@@ -428,8 +427,16 @@ static int create_pooled(struct target *t, const struct args *a)
 		return fail(EXIT_USAGE, "'%s': the name of a volume in a pool cannot be a number", t->name);
 	if (!strcmp(t->name, t->pool_name))
 		return fail(EXIT_USAGE, "a volume cannot have the name of its pool; choose another one");
-	snprintf(v.name, sizeof(v.name), "%s", t->name);
-	return pool_check_member(t->pool) ?: parse_on(t->pool, a, v.copies, &where) ?:
+	snprintf(v->name, sizeof(v->name), "%s", t->name);
+	return pool_check_member(t->pool) ?: parse_on(t->pool, a, v->copies, where);
+}
+
+static int create_pooled(struct target *t, const struct args *a)
+{
+	struct placement where;
+	struct pool_volume v;
+
+	return create_describe_pooled(t, a, &v, &where) ?:
 	       (a->opt[OPT_FROM] ? find_origin(t->pool, a->opt[OPT_FROM], &v) : EXIT_OK) ?:
 	       pooled_create(t->pool, &v, &where, !a->opt[OPT_NO_WAIT]);
 }

@@ -11,7 +11,8 @@
 static bool may_lack_pool(const struct args *a, enum raftblk_refusal cause)
 {
 	if (!a->nr_pos || name_problem(a->pos[0]) || a->opt[OPT_ADDR] || a->opt[OPT_VG] ||
-	    a->opt[OPT_TOKEN] || a->opt[OPT_TOKEN_FILE] || !strcmp(a->verb->name, "snapshot"))
+	    a->opt[OPT_TOKEN] || a->opt[OPT_TOKEN_FILE] || !strcmp(a->verb->name, "snapshot") ||
+	    !strcmp(a->verb->name, "restore"))
 		return false;
 	if (cause == RAFTBLK_REFUSAL_NOT_UP)
 		return a->verb->pools != POOLS_ROOT_ONLY && !strncmp(a->pos[0], fail_last,

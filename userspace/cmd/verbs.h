@@ -30,6 +30,8 @@
 	ROW(transfer, NULL) \
 	ROW(verify, NULL) \
 	ROW(backup, NULL) \
+	ROW(backups, NULL) \
+	ROW(restore, NULL) \
 	ROW(key, NULL) \
 	ROW(fence, NULL) \
 	ROW(unfence, NULL) \

@@ -63,10 +63,22 @@ int snapshot_refuse_clone(const struct pool *p, const u8 *uuid);
 /* volume_create.c.  @v is as for order_create() or, without a size, order_clone(), but no UUID. */
 int pooled_create(struct pool *p, const struct pool_volume *v, const struct placement *where,
 		  bool wait);
+/* The same, but silent after a success.  Then @v is the new record. */
+int pooled_make(struct pool *p, struct pool_volume *v, const struct placement *where, bool wait);
+/* Give a blank @v the places that it would get now, or refuse.  This changes no record. */
+int pooled_plan(const struct pool *p, struct pool_volume *v, const struct placement *where);
 /* Follow the new record in @v until its first copies vote, or until that is not to be expected. */
 void pooled_await_copies(struct pool *p, struct pool_volume *v);
 /* Say why those copies are missing. */
 void pooled_tell_missing(const struct pool *p, const struct pool_volume *v);
+
+/*
+ * volume_restore.c.  Check @from, and make @v with its data.  Signals stay put off.  @force: even
+ * if the data may not fit
+ */
+struct restore;
+int pooled_restore(struct pool *p, const struct restore *from, const struct pool_volume *v,
+		   const struct placement *where, bool force);
 
 /* volume_resize.c.  @v is from pool_find_volume(), and gets the new size. */
 int pooled_check_size(u64 size);

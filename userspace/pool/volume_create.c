@@ -188,21 +188,24 @@ static int await_or_give_up(struct pool *p, struct pool_volume *v)
 	return v->state == VOLUME_READY ? EXIT_OK : store_change(p, enter_giving_up, v);
 }
 
-static int finish_create(struct pool *p, const struct pool_volume *v)
+static int refuse_given_up(struct pool *p, const struct pool_volume *v)
 {
-	if (v->state != VOLUME_READY) {
-		fail(0, "%s/%s could not be made, and is deleted again:", p->name, v->name);
-		pooled_tell_missing(p, v);
-		pooled_await_freed(p, v);
-		return is_refused(v) ? EXIT_ERROR : EXIT_TIMEOUT;
-	}
-	tell_ready(p, v);
-	return EXIT_OK;
+	fail(0, "%s/%s could not be made, and is deleted again:", p->name, v->name);
+	pooled_tell_missing(p, v);
+	pooled_await_freed(p, v);
+	return is_refused(v) ? EXIT_ERROR : EXIT_TIMEOUT;
+}
+
+int pooled_plan(const struct pool *p, struct pool_volume *v, const struct placement *where)
+{
+	const struct creation c = { v, where, *v };
+	int err = volume_choose_places(p->catalog, p->sight, v, where);
+
+	return !err ? EXIT_OK : err == -ENXIO ? refuse_named(p, &c) : refuse_few(p, &c.v);
 }
 
 /* Each attempt is a volume of its own, so that no volume ever has a second founder. */
-int pooled_create(struct pool *p, const struct pool_volume *v, const struct placement *where,
-		  bool wait)
+int pooled_make(struct pool *p, struct pool_volume *v, const struct placement *where, bool wait)
 {
 	if (!v->size && p->sight->nr_machines < v->copies)
 		return refuse_few(p, v);
@@ -212,13 +215,29 @@ int pooled_create(struct pool *p, const struct pool_volume *v, const struct plac
 
 		if (!ret && wait)
 			ret = await_or_give_up(p, &c.v);
-		if (!ret && (!wait || c.v.state == VOLUME_READY))
-			pooled_warn_of_size(p, c.v.uuid);
-		if (ret || !wait)
+		if (ret)
 			return ret;
-		if (c.v.state == VOLUME_READY || attempt == ATTEMPTS || !has_other_machines(p, &c))
-			return finish_create(p, &c.v);
+		if (!wait || c.v.state == VOLUME_READY) {
+			*v = c.v;
+			return EXIT_OK;
+		}
+		if (attempt == ATTEMPTS || !has_other_machines(p, &c))
+			return refuse_given_up(p, &c.v);
 		fprintf(stderr, "%s/%s begins again on other machines:\n", p->name, v->name);
 		pooled_tell_missing(p, &c.v);
 	}
+}
+
+int pooled_create(struct pool *p, const struct pool_volume *v, const struct placement *where,
+		  bool wait)
+{
+	struct pool_volume made = *v;
+	int ret = pooled_make(p, &made, where, wait);
+
+	if (ret)
+		return ret;
+	pooled_warn_of_size(p, made.uuid);
+	if (wait)
+		tell_ready(p, &made);
+	return EXIT_OK;
 }
