@@ -30,7 +30,7 @@ run: $(B)/core-tests
 
 planted: $(B)/core-tests
 	@../sim/planted find --cc '$(CC) $(CFLAGS)' --built $(B) --unchanged $< --objects '$(OBJ)' \
-		$$(../sim/planted list unit)
+		$(or $(PLANTS),$$(../sim/planted list unit))
 
 $(B)/core-tests: $(OBJ)
 	$(CC) $(CFLAGS) -o $@ $^ -lgcrypt
