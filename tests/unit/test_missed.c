@@ -75,7 +75,7 @@ static u64 comes_back(struct world *w)
 	return W1->blocks_read + W2->blocks_read + W3->blocks_read;
 }
 
-#define MISSED	(2 * W_CHUNKS)		/* each block is read on two members */
+#define MISSED	W_CHUNKS		/* only the source reads them */
 #define ALL	(2 * W_VOLUME / RAFTBLK_BLOCK_SECTORS)
 
 REPLICA_TEST(missed_only, "a member that was away reads and fetches only what it has missed")

@@ -215,6 +215,7 @@ void raftblk_catchup_begin(struct raftblk_replica *rep, struct raftblk_ckpt *ckp
 			(struct raftblk_point){ c->boundary.index, c->boundary.term });
 	/* The log may have lost entries whose versions are here, see raftblk_catchup_init(). */
 	raft_commit_seen(&rep->raft, raftblk_vmap_newest(rep->vmap));
+	c->first_pass = c->blank && !raftblk_vmap_newest(rep->vmap);
 	c->done = 0;
 	c->bytes = 0;
 	c->data_at = 0;

@@ -85,7 +85,8 @@ struct raftblk_chunk_req {
  * struct raftblk_fetch - a chunk being fetched to catch up
  * @blocks: those of its blocks that may have changed; the others are left alone
  * @zeroed: the chunk was never written here, so it is zeros
- * @hash: hashes of this member's blocks
+ * @unread: this member asks for @blocks without reading its own, because they have changed
+ * @hash: hashes of this member's blocks; 0: unknown
  * @lost_at: 0, or when to take the chunk although the sources have lost some of its blocks
  * @lost: blocks that both the source and this member have lost
  */
@@ -93,6 +94,7 @@ struct raftblk_fetch {
 	struct raftblk_chunk_req req;
 	u64 blocks;
 	bool zeroed;
+	bool unread;
 	u64 hash[RAFTBLK_CHUNK_BLOCKS];
 	u64 lost_at;
 	u64 lost;
@@ -158,6 +160,7 @@ enum raftblk_catchup_state {
  * struct raftblk_chunk_list - chunks to fetch next
  * @next: in the range catchup.todo[0], all chunks below chunk @next were listed
  * @complete: the whole range was listed
+ * @exact: @item comes from the history, so a missed entry has touched each of its blocks
  * @item: chunks that were listed but not begun, @nr of them, with the blocks to fetch
  * @left: about how many blocks the source still has to list
  * @coarse: how many sources in a row have listed whole chunks, although blocks were asked for
@@ -169,6 +172,7 @@ enum raftblk_catchup_state {
 struct raftblk_chunk_list {
 	u64 next;
 	bool complete;
+	bool exact;
 	struct raftblk_list_item {
 		u64 chunk;
 		u64 blocks;
@@ -192,6 +196,7 @@ struct raftblk_chunk_list {
  * @todo: ranges of chunks to be fetched, in this order, @nr_todo of them.  The first one may
  *	include chunks that are done
  * @blank: the data area was never written before this start, so an extent with version 0 is zeros
+ * @first_pass: the data area was still blank at @boundary, and no chunk is fetched a second time
  * @source: node id of the member that is asked for chunks
  * @tag: the highest tag of any chunk that was fetched
  * @saved_at: when the progress was last written to disk
@@ -213,6 +218,7 @@ struct raftblk_catchup {
 	struct raftblk_range todo[RAFTBLK_TODO_RANGES];
 	u32 nr_todo;
 	bool blank;
+	bool first_pass;
 	u32 source;
 	struct raftblk_chunk_list list;
 	u64 tag;

@@ -10,6 +10,11 @@
 #define REFUSALS_MAX	16
 /* On a slow link, a request waits up to this many times as long as usual. */
 #define PATIENCE_MAX	16
+/*
+ * Up to this many changed blocks of a chunk are fetched without a comparison.  More are often a
+ * discard, which the source would have to read twice; see data_needs_hashes().
+ */
+#define UNREAD_MAX	(RAFTBLK_CHUNK_BLOCKS / 2)
 
 /* ---- start and stop ---- */
 
@@ -59,6 +64,7 @@ bool raftblk_fetch_stop(struct raftblk_replica *rep)
 	bool idle = true;
 	u32 i;
 
+	c->first_pass = false;
 	c->todo[0].from = raftblk_fetch_cursor(rep);
 	raftblk_fetch_start(rep);
 	for (i = 0; i < RAFTBLK_FETCH_SLOTS; i++) {
@@ -159,17 +165,31 @@ static void fetch_ask(struct raftblk_replica *rep, struct raftblk_fetch *f, u64 
 }
 
 /*
- * Begin to fetch a chunk.  First read and hash this member's own copy, unless it was never written.
- * The version map shows whether it was written, but only if the data area was blank when this
- * member started.  Otherwise the map was read from disk, and may lack entries that were applied
- * after the last checkpoint.
+ * Was the chunk never written here?  The version map shows that only if the data area was blank
+ * when this member started.  Otherwise the map was read from disk, and may lack entries that were
+ * applied after the last checkpoint.
+ *
+ * In the first pass, only entries after the boundary have been applied.  So a lower version came
+ * with another chunk of the extent, or from a resize that has only assumed zeros.
  */
+static bool chunk_is_blank(const struct raftblk_replica *rep, u64 chunk)
+{
+	u64 version = raftblk_vmap_chunk_version(rep->vmap, chunk);
+	const struct raftblk_catchup *c = &rep->catchup;
+
+	if (c->first_pass && rep->applied.volume_sectors == c->boundary.volume_sectors)
+		return version <= c->boundary.index;
+	return c->blank && !version;
+}
+
+/* Begin to fetch a chunk.  First read and hash this member's own blocks, if that can save work. */
 static void fetch_begin(struct raftblk_replica *rep, struct raftblk_fetch *f)
 {
 	raftblk_chunk_req_begin(rep, &f->req);
 	f->req.need = max(f->req.need, rep->raft.boundary.index);
-	f->zeroed = rep->catchup.blank && !raftblk_vmap_chunk_version(rep->vmap, f->req.chunk);
-	if (f->zeroed)
+	f->zeroed = chunk_is_blank(rep, f->req.chunk);
+	memset(f->hash, 0, sizeof(f->hash));
+	if (f->zeroed || f->unread)
 		fetch_ask(rep, f, rep->now);
 	else
 		f->req.state = RAFTBLK_CHUNK_READ;
@@ -204,6 +224,7 @@ static void slots_fill(struct raftblk_replica *rep)
 			return;
 		f->req.chunk = c->list.item[0].chunk;
 		f->blocks = c->list.item[0].blocks;
+		f->unread = c->list.exact && hweight64(f->blocks) <= UNREAD_MAX;
 		f->req.drops = 0;
 		f->lost_at = 0;
 		c->list.nr--;
@@ -291,6 +312,15 @@ static void source_heard(struct raftblk_replica *rep, const struct raftblk_msg *
 		if (f->req.state == RAFTBLK_CHUNK_ASKED && f->req.peer == m->from &&
 		    f->req.ctx + RAFTBLK_FETCH_SLOTS > m->ctx)
 			f->req.until = raftblk_remind(rep, rep->now + fetch_patience(rep));
+}
+
+/*
+ * Must this member read its blocks after all, and ask again?  It may have a block that the source
+ * has lost.  And it must not write zeros over zeros, because that takes room in a thin pool.
+ */
+static bool data_needs_hashes(const struct raftblk_fetch *f, const struct raftblk_wire_data *d)
+{
+	return f->unread && (d->zero || d->lost);
 }
 
 /*
@@ -407,6 +437,11 @@ void raftblk_fetch_receive(struct raftblk_replica *rep, struct raftblk_msg *m)
 	if (m->index < f->req.need) {
 		c->dropped++;
 		f->req.drops++;
+		fetch_begin(rep, f);
+		return;
+	}
+	if (data_needs_hashes(f, d)) {
+		f->unread = false;
 		fetch_begin(rep, f);
 		return;
 	}

@@ -68,10 +68,11 @@ static void list_take(struct raftblk_replica *rep, const struct raftblk_msg *m)
 		c->list.item[i].blocks = raftblk_listed_blocks(m, i) & raftblk_blocks_below(per);
 	}
 	c->list.nr = i;
+	c->list.exact = m->type == RAFTBLK_MSG_BLOCKS;
 	c->list.complete = m->list_resp.end || m->list_resp.next >= end;
 	c->list.next = c->list.complete ? end : m->list_resp.next;
 	c->list.left = (end - c->list.next) * per;
-	if (m->type == RAFTBLK_MSG_BLOCKS)
+	if (c->list.exact)
 		c->list.left = min(c->list.left, m->list_resp.left);
 	else if (m->list_resp.left < end - c->list.next)
 		c->list.left = m->list_resp.left * per;
