@@ -26,7 +26,7 @@ core += device/device device/stripe device/writeback
 
 # One statement for each folder, lowest first.  A folder uses only those before it.
 linux :=
-linux += $(addprefix base/,group volume pool cluster task state queue reserve payload)
+linux += $(addprefix base/,group volume pool cluster task state queue reserve payload trace)
 linux += $(addprefix net/,net conn link visitor trust listen dial ask answer auth loop sock \
 	stream gcm recv send pump)
 linux += $(addprefix lower/,lower io bio sync log data remote thin probe slots history chunk grow mark \
@@ -43,6 +43,9 @@ raftblk-y := $(addprefix kernel/core/,$(addsuffix .o,$(core))) \
 obj-m := raftblk.o
 
 include $(src)/kernel/compat/probe.mk
+
+# For TRACE_INCLUDE_PATH in trace.h.
+CFLAGS_kernel/linux/base/trace.o := -I$(src)/kernel/linux
 
 # RAFTBLK_INJECT=y builds fault injection in, for the tests.  DKMS leaves it out.
 ccflags-$(RAFTBLK_INJECT) += -DRAFTBLK_INJECT

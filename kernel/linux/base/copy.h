@@ -37,6 +37,7 @@ struct raftblk_published_gate {
  * @places: where the sectors of the volume are on the lower device; any thread may look them up
  * @once: NULL, or the replica's memory for writing large payloads once, followed by the place map
  * @idle_index, @idle_at: if this is still the last entry then, the group is idle; for the worker
+ * @traced_commit: the commit index that its tracepoint has seen last; for the worker
  * @log_time: how long writes to the ring took
  * @disk_waits: when the lower device last completed an operation or was last idle, in jiffies;
  *	0: it is idle now.  Written by the worker, read by anybody
@@ -77,6 +78,7 @@ struct raftblk_copy {
 	struct raftblk_once *once;
 	u64 idle_index;
 	u64 idle_at;
+	u64 traced_commit;
 	struct raftblk_latency log_time;
 	unsigned long disk_waits;
 	unsigned long log_waits;

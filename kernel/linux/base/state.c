@@ -3,6 +3,7 @@
 #include <linux/jiffies.h>
 
 #include "copy.h"
+#include "trace.h"
 
 void raftblk_publish_state(struct raftblk_group *grp)
 {
@@ -29,6 +30,11 @@ void raftblk_publish_gate(struct raftblk_group *grp)
 	struct raftblk_published_gate *p = &copy->gate;
 	struct raftblk_read_gate gate;
 
+	/* The core has no tracepoints.  But a commit has no effect before the gate shows it. */
+	if (copy->traced_commit != copy->replica.raft.commit) {
+		copy->traced_commit = copy->replica.raft.commit;
+		trace_raftblk_commit(copy, copy->traced_commit);
+	}
 	raftblk_replica_gate(&copy->replica, &gate);
 	if (p->gate.term != gate.term || p->gate.until != gate.until ||
 	    p->gate.epoch != gate.epoch || p->gate.clean != gate.clean) {

@@ -10,6 +10,7 @@
 #include <linux/sched.h>
 #include <linux/slab.h>
 
+#include "../base/trace.h"
 #include "blk.h"
 #include "request.h"
 
@@ -90,6 +91,8 @@ static struct raftblk_blk_req *blk_begin(struct raftblk_volume *vol, struct raft
 		br->start = bio_start_io_acct(bio);
 	/* ->live was not killed yet: raftblk_blk_drain() is called only after the last submit. */
 	percpu_ref_get(&d->live);
+	if (!grp->shard)	/* a shard's sectors are not set yet */
+		trace_raftblk_request_begin(grp, &br->req);
 	return br;
 }
 
@@ -98,6 +101,7 @@ void raftblk_blk_end(struct raftblk_blk_req *br, blk_status_t status)
 	struct raftblk_gendisk *d = br->vol->disk;
 	struct bio *bio = br->req.cached ? NULL : br->bio;
 
+	trace_raftblk_request_end(br->grp, &br->req, status);
 	if (br->req.cached)
 		raftblk_cache_end(br);
 	else if (br->first)
@@ -347,6 +351,7 @@ static void blk_to_shard(struct raftblk_volume *vol, struct bio *bio, struct raf
 		return;
 	br->req.sector = piece.sector;
 	br->req.nsect = piece.nsect;
+	trace_raftblk_request_begin(client, &br->req);
 	blk_to_group(br);
 }
 
@@ -453,6 +458,7 @@ void raftblk_blk_take(struct raftblk_group *grp)
 			raftblk_blk_fail(br);
 			continue;
 		}
+		trace_raftblk_request_take(grp, &br->req);
 		blk_count(grp, &br->req);
 		raftblk_ini_submit(grp->ini, raftblk_now(), &br->req);
 	}

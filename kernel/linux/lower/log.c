@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The log's ring, on the lower device or the log device: write records, read payloads back. */
+#include "../base/trace.h"
 #include "lower_internal.h"
 
 /* A position in the ring.  Data added at the end of the ring continues at its start. */
@@ -151,6 +152,7 @@ static void log_write(struct raftblk_copy *copy, const struct raftblk_action *ac
 	copy->grp.count[RAFTBLK_A_STATS_LOG_WRITES]++;
 	copy->grp.count[RAFTBLK_A_STATS_LOG_WRITE_BYTES] += w->header_bytes + w->payload_bytes +
 						       w->slot_bytes + w->pad_bytes;
+	trace_raftblk_log_write(copy, w->first + w->nr - 1);
 	lio->since = raftblk_now();
 	lio->id = w->id;
 	raftblk_io_begin(lower, &lio->io, RAFTBLK_ACT_LOG_WRITE);
@@ -172,6 +174,7 @@ static void log_write_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 		raftblk_payload_put(lio->payload[i]);
 	raftblk_latency_note(&copy->log_time, lio->since, now);
 	raftblk_replica_log_written(&copy->replica, now, lio->id, lio->io.status);
+	trace_raftblk_log_durable(copy, copy->replica.log.durable);
 }
 
 const struct raftblk_io_type raftblk_io_log_write = { "log_write", log_write, log_write_ended };

@@ -7,6 +7,7 @@
 #include "../base/copy.h"
 #include "../base/extack.h"
 #include "../base/pool.h"
+#include "../base/trace.h"
 #include "../lower/load.h"
 #include "../lower/lower.h"
 #include "../net/net.h"
@@ -104,6 +105,7 @@ static u64 copy_deadline(struct raftblk_group *grp, u64 now)
 static void copy_state(struct raftblk_group *grp, struct raftblk_state *s)
 {
 	const struct raftblk_replica *rep = &raftblk_copy_of(grp)->replica;
+	const struct raftblk_state *old = &grp->state;
 
 	s->role = rep->raft.role;
 	s->term = rep->raft.term;
@@ -115,6 +117,9 @@ static void copy_state(struct raftblk_group *grp, struct raftblk_state *s)
 	s->fault = rep->fault;
 	s->diskless = rep->diskless || rep->ini.move.wanted;
 	s->readers_keep = !(rep->ini.features & RAFTBLK_FEATURE_WRITERS);
+	if (trace_raftblk_election_enabled() &&
+	    (s->role != old->role || s->term != old->term || s->leader != old->leader))
+		trace_raftblk_election(grp, &rep->raft);
 }
 
 static void copy_stop(struct raftblk_group *grp)
