@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "../lib/error.h"
+#include "../lib/file.h"
 #include "../module/features.h"
 #include "arrival.h"
 #include "ask.h"
@@ -48,4 +49,28 @@ int cache_set(const struct target *t, bool writeback)
 		fprintf(stderr, "%s is in use. It gets its cache when it is next mounted or opened for "
 			"writing; with a service, when that moves.\n", t->name);
 	return EXIT_OK;
+}
+
+/* A partition has the queue of its disk.  A logical volume reports the cache of its disks. */
+static bool has_volatile_cache(dev_t rdev)
+{
+	char mode[16];
+
+	return (read_attribute(rdev, "queue/write_cache", mode, sizeof(mode)) ||
+		read_attribute(rdev, "../queue/write_cache", mode, sizeof(mode))) &&
+	       !strcmp(mode, "write back");
+}
+
+void cache_advise(struct nl *nl, const char *name)
+{
+	struct nl_volume *vol;
+
+	if (nl_get(nl, name, &vol))
+		return;
+	/* A write waits only for the log. */
+	if (has_volatile_cache(block_number(vol->has.log_path ? vol->log_path : vol->path)))
+		fprintf(stderr, "The disk has a volatile cache, so each write waits for a flush. With "
+			"'raftblk set %s%s cache=writeback', only fsync waits, but a crash can lose "
+			"the writes since then.\n", name, vol->is_pool ? "/NAME" : "");
+	spec_put(vol);
 }

@@ -13,4 +13,7 @@
 int cache_parse(const char *text, bool *writeback);
 int cache_set(const struct target *t, bool writeback);
 
+/* Name cache=writeback if the new volume or pool @name would gain from it. */
+void cache_advise(struct nl *nl, const char *name);
+
 #endif /* RAFTBLK_TOOL_CACHE_H */

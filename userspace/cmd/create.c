@@ -5,6 +5,7 @@
 
 #include "../../kernel/version.h"
 #include "../cluster/access.h"
+#include "../cluster/cache.h"
 #include "../cluster/election.h"
 #include "../cluster/member.h"
 #include "../cluster/wait.h"
@@ -323,6 +324,9 @@ static int create_root(struct target *t, const struct args *a)
 	ret = a->opt[OPT_VG] ? create_in_group(t, a, &s, &req) :
 			       create_plain(t, a, &s, &req, paxos);
 	raftblk_secrets_forget(&s.secrets);
+	if (!ret && s.incompat & RAFTBLK_FEATURE_CACHE && !a->opt[OPT_SHARED] &&
+	    !a->opt[OPT_NO_UP] && !a->opt[OPT_DRY_RUN])
+		cache_advise(t->nl, s.name);
 	return ret;
 }
 
