@@ -18,6 +18,7 @@
  * tear OFF LEN N SEED	as cut, during the Nth write to that range from now on
  * dirty		"ok N": sectors not flushed
  * delay US		every request takes that much longer
+ * model US...		requests take the time of a real disk; the numbers are struct model
  * stall, go		requests wait, or go on
  * fail OFF LEN rwf	reads, writes, flushes (letters) of that range fail
  * hits			"ok N": requests that fail and tear have hit
@@ -37,10 +38,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
+#include <time.h>
 #include <unistd.h>
 
 #define THREAD_MODEL NBDKIT_THREAD_MODEL_PARALLEL
@@ -49,6 +52,8 @@
 #define PAGE		4096
 #define BUCKETS		4096
 #define FAILS		16
+#define RECENT		32
+#define PART		(256 << 10)
 
 /* A page of the cache: which of its sectors hold something not flushed. */
 struct page {
@@ -68,6 +73,17 @@ struct tear {
 	uint64_t offset, len, left, seed;
 };
 
+/*
+ * Reads and writes take turns at one server.  A request ends when it has been served, but not
+ * before its latency has passed.  All times are in microseconds.
+ */
+struct model {
+	double write_latency, read_latency, flush_latency;
+	double per_part;	/* to serve a request, or each PART of a larger one */
+	double write_per_kib, read_per_kib;	/* or this, if it takes longer */
+	double scattered;	/* on top, for a write that borders on none of the RECENT ones */
+};
+
 static char *file_name, *control_name;
 static uint64_t cache_limit = 256 << 20;
 static unsigned int sector_bytes = SECTOR;	/* what a power cut does not tear: or PAGE */
@@ -82,6 +98,10 @@ static int image = -1;
 static uint64_t image_size;
 static bool dead, stalled;
 static unsigned int delay_us;
+static struct model model;
+static double server_free_us;
+static struct { uint64_t begin, end; } recent[RECENT];
+static unsigned int nr_writes;
 static struct failure failures[FAILS];
 static int nr_failures;
 static struct tear tear;
@@ -279,6 +299,36 @@ static void sectors_set(uint64_t offset, uint64_t len, bool is_lost)
 	memset(lost + offset / SECTOR, is_lost, len / SECTOR);
 }
 
+/* Remember a write, and tell whether it is scattered.  Neighbours may arrive in either order. */
+static bool model_note_write(uint64_t begin, uint64_t end)
+{
+	bool scattered = true;
+
+	for (int i = 0; i < RECENT; i++)
+		if (recent[i].end == begin || recent[i].begin == end)
+			scattered = false;
+	recent[nr_writes % RECENT].begin = begin;
+	recent[nr_writes++ % RECENT].end = end;
+	return scattered;
+}
+
+/* Give a request its turn at the server.  Return the microseconds until it ends. */
+static unsigned int model_queue(uint64_t offset, uint64_t len, char kind)
+{
+	double per_kib = kind == 'r' ? model.read_per_kib : model.write_per_kib;
+	double now, cost = MAX(howmany(len, PART) * model.per_part, len * per_kib / 1024);
+	struct timespec t;
+
+	if (kind == 'f')
+		return model.flush_latency;
+	if (kind == 'w' && model_note_write(offset, offset + len))
+		cost += model.scattered;
+	clock_gettime(CLOCK_MONOTONIC, &t);
+	now = t.tv_sec * 1e6 + t.tv_nsec / 1e3;
+	server_free_us = MAX(server_free_us, now) + cost;
+	return MAX(server_free_us - now, kind == 'r' ? model.read_latency : model.write_latency);
+}
+
 /* Every request begins here: with the lock held, or refused. */
 static int request_begin(uint64_t offset, uint64_t len, char kind)
 {
@@ -286,7 +336,7 @@ static int request_begin(uint64_t offset, uint64_t len, char kind)
 	int i;
 
 	pthread_mutex_lock(&lock);
-	wait = delay_us;
+	wait = delay_us + model_queue(offset, len, kind);
 	if (wait) {
 		pthread_mutex_unlock(&lock);
 		usleep(wait);
@@ -422,6 +472,7 @@ static int disk_flush(void *handle, uint32_t flags)
 static void command(char *line, char *reply, size_t size)
 {
 	unsigned long long a, b, c, d;
+	struct model m;
 	char kinds[4];
 
 	snprintf(reply, size, "ok\n");
@@ -437,6 +488,11 @@ static void command(char *line, char *reply, size_t size)
 		snprintf(reply, size, "ok %llu\n", (unsigned long long)cache_dirty());
 	} else if (sscanf(line, "delay %llu", &a) == 1) {
 		delay_us = a;
+	} else if (sscanf(line, "model %lf %lf %lf %lf %lf %lf %lf", &m.write_latency,
+			  &m.read_latency, &m.flush_latency, &m.per_part, &m.write_per_kib,
+			  &m.read_per_kib, &m.scattered) == 7) {
+		model = m;
+		server_free_us = 0;
 	} else if (!strcmp(line, "stall")) {
 		stalled = true;
 	} else if (!strcmp(line, "go")) {

@@ -58,13 +58,14 @@ class Disk:
         with open(self.image, 'wb') as image:
             image.truncate(parse_size(SYSTEM_SIZE if size == 'system' else size))
 
-    def start(self):
+    def start(self, depth=8):
+        """depth: how many requests it takes at a time.  QEMU sends 16 at most."""
         for path in (self.socket, self.control):
             if os.path.exists(path):
                 os.unlink(path)
         self.process = Process.start(
             self.process.record,
-            ['nbdkit', '-f', '-t', '8', '-U', self.socket, paths.tool('disk.so'),
+            ['nbdkit', '-f', '-t', str(depth), '-U', self.socket, paths.tool('disk.so'),
              f'file={self.image}', f'control={self.control}',
              f'sector={self.sector}'], self.log)
         end = time.monotonic() + 60
@@ -103,6 +104,10 @@ class Disk:
     def delay(self, us):
         """Every request takes that much longer."""
         self.ask(f'delay {us}')
+
+    def model(self, times):
+        """Requests take the time of a real disk.  times: struct model of disk.c"""
+        self.ask('model ' + ' '.join(f'{us:.3f}' for us in times))
 
     def lose(self, offset, length):
         """These bytes, whole sectors, cannot be read until they are written."""

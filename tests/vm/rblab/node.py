@@ -61,7 +61,7 @@ class Node:
         more = [*words, *qemu.network(self.number, self.lab.net.port(self.number))]
         for disk in self.disks:
             if about['volatile']:
-                disk.start()
+                disk.start(16 if about['bench'] else 8)
             more += disk.options(about['volatile'])
         if about['counted']:
             more += ['-plugin', f'{paths.tool("count.so")},out={self.folder}/instructions']
