@@ -134,17 +134,16 @@ lab-down:
 bench: deps all			## measure against DRBD, md and the bare disk; HARDWARE=all
 	@tests/bench/run
 
-bench-speed: deps all		## a new volume beside md, on each hardware, in one round
-	@tests/bench/run --hardware all --systems encrypted3 cached3 md --runtime 2 \
-		--rounds $(or $(ROUNDS),1)
+bench-speed: deps all		## beside md and DRBD, on disks like real ones; ROUNDS=3 INSTRUCTIONS=1
+	@tests/bench/run --hardware all --rounds $(or $(ROUNDS),1)
 
-bench-cost: deps all		## its instructions, beside md over WireGuard and beside shards
-	@tests/bench/profile --system "encrypted3 shards3 md-wg" --requests 1000 --top 0 \
-		--workload "randwrite-qd1 randwrite-batch8 seqwrite-1m" \
+bench-cost: deps all		## instructions, beside md, md over WireGuard and shards
+	@tests/bench/profile --lower disk --system "encrypted3 shards3 md md-wg" --requests 1000 \
+		--top 0 --workload "randwrite-qd1 randwrite-batch8 randwrite-batch32 seqwrite-1m mixed-qd32" \
 		--only shards3 randwrite-qd1 --only md-wg "randwrite-qd1 randwrite-batch8"
 
 bench-pool: deps all		## a pool's volume beside a plain one
-	@tests/bench/run --hardware even --systems pooled3 encrypted3 --runtime 2 --rounds $(or $(ROUNDS),1)
+	@tests/bench/run --hardware ssd --systems pooled3 encrypted3 --rounds $(or $(ROUNDS),1)
 
 bench-shards: deps all		## what shards gain where disks are the limit, and what they cost
 	@tests/bench/shards

@@ -75,8 +75,9 @@ def change(lab, factor, round_trip_ms=0):
 
 @contextlib.contextmanager
 def slowed(lab, factor, round_trip_ms):
+    before = lab.about['slow']
     change(lab, factor, round_trip_ms)
     try:
         yield
     finally:
-        change(lab, USUAL, round_trip_ms)
+        change(lab, before, round_trip_ms)

@@ -5,14 +5,16 @@ import bisect
 import collections
 import contextlib
 import dataclasses
+import re
 
 from rblab import Lab
 from rblab.lab import Together
 
 import fio
+import hardware
 import threads
 
-SIZES = {'size': '64M', 'log': '64M'}
+AREA = {'ram': '64M', 'disk': '1G'}
 SLOW = 16           # so that few timer interrupts and heartbeats fall into a request
 USER = 1            # the address that stands for all code of programs
 AFTERWARDS = 0.8    # seconds in which raftblk does what it has left for later
@@ -60,6 +62,15 @@ class Cost:
                     for name, count in named.items() if name not in threads.NO_THREADS),
                    default=(0, 'none'))
 
+    def enter(self, tables, system, workload):
+        """tables: {key of report.INSTRUCTIONS: {title: {system: instructions}}}"""
+        worker = max((count for name, count in self.threads['n1'].items()
+                      if re.match(r'raftblk\d', name)), default=0)
+        for key, count in (('instructions', self.total()), ('busiest', self.busiest()[0]),
+                           ('worker', worker)):
+            if count:
+                tables.setdefault(key, {}).setdefault(workload.title, {})[system.name] = count
+
 
 def per_request(short, long, requests):
     """What the long run has cost more, for each of its further requests."""
@@ -68,15 +79,18 @@ def per_request(short, long, requests):
 
 
 class Profile:
-    """Systems on RAM disks.  They share the machines, but only one is up at a time."""
+    """Systems on RAM disks or virtual ones.  They share the machines, but take turns."""
 
-    def __init__(self, kinds, requests):
-        self.systems, self.requests = [kind(SIZES) for kind in kinds], requests
+    def __init__(self, kinds, requests, lower='ram'):
+        self.requests, self.size, self.on_ram = requests, AREA[lower], lower == 'ram'
+        self.systems = [kind({'size': self.size, 'log': '64M'}) for kind in kinds]
         self.symbols, self.threads = {}, {}     # by machine
+        sizes = {system.name: system.lower_size() for system in self.systems}
+        storage = ({'volatile': False, 'mem': 544 + (sum(sizes.values()) >> 20)} if self.on_ram
+                   else {'extra_disks': sizes, 'mem': 1024})
         self.lab = Lab(f'profile-{kinds[0].name}', nodes=max(kind.nodes for kind in kinds),
-                       smp=1, bench=True, counted=True, volatile=False, disk='1M', slow=SLOW,
-                       append='transparent_hugepage=never',
-                       mem=544 + sum(system.lower_size() >> 20 for system in self.systems))
+                       smp=1, bench=True, counted=True, disk='1M', slow=SLOW,
+                       append='transparent_hugepage=never', **storage)
 
     def run(self, usual, own=None):
         """Yield (system, workload, Cost).  own: {name: workloads} of systems that run others."""
@@ -84,8 +98,9 @@ class Profile:
             for system in self.systems:
                 workloads = (own or {}).get(system.name, usual)
                 device = system.start()
-                if any(workload.side != 'write' for workload in workloads):
-                    fio.fill(system.front, device, SIZES['size'])
+                if self.on_ram and any(workload.side != 'write' for workload in workloads):
+                    fio.fill(system.front, device, self.size)
+                system.warm_up(device, self.size, 0)
                 for workload in workloads:
                     yield system, workload, self.cost(system, device, workload)
                 system.stop()
@@ -96,7 +111,9 @@ class Profile:
         with self.lab as lab:
             Together([lambda node=node: self.make_disks(node) for node in lab]).join()
             for number, system in enumerate(self.systems):
-                system.use(lab, f'/dev/ram{number}')
+                system.use(lab, f'/dev/ram{number}' if self.on_ram else hardware.device(number + 1))
+                if not self.on_ram:
+                    hardware.set_cache(lab, number + 1, 'write through')
                 system.start(make=True)
                 system.stop()
             Together([lambda node=node: self.learn_names(node) for node in lab]).join()
@@ -104,6 +121,9 @@ class Profile:
 
     def make_disks(self, node):
         """A RAM disk gets a page when that is first written.  No request is to pay for this."""
+        if not self.on_ram:
+            node.run(hardware.SSD_QUEUES)
+            return
         size = max(system.lower_size() for system in self.systems)
         node.run(f'modprobe brd rd_nr={len(self.systems)} rd_size={size >> 10}')
         for number, system in enumerate(self.systems):
@@ -116,9 +136,13 @@ class Profile:
     def cost(self, system, device, workload):
         few = workload.requests(self.requests // 4)
         many = max(workload.requests(self.requests), 2 * few)
-        fio.run_requests(system.front, device, workload, SIZES['size'], few)    # these cost more
+        fio.run_requests(system.front, device, workload, self.size, few)    # these cost more
         system.drain(device)
         system.wait_level()
+        if workload.side == 'mixed' and system.batch():
+            # A read costs more the more writes are pending, so count all of the second batch.
+            few = workload.requests_to_write(system.batch())
+            many = 2 * few
         few, short, _ = self.count(system, device, workload, few)
         many, long, written = self.count(system, device, workload, many)
         cost = Cost({}, {}, written)
@@ -143,9 +167,9 @@ class Profile:
         answer is no.
         """
         written, before = system.written(), self.so_far(system)
-        got = fio.run_requests(system.front, device, workload, SIZES['size'], requests)
+        got = fio.run_requests(system.front, device, workload, self.size, requests)
         system.drain(device)
-        self.lab.sleep(AFTERWARDS)
+        self.lab.sleep(AFTERWARDS if system.batch() else 0)
         after = self.so_far(system)
         if not system.level():
             system.wait_level()

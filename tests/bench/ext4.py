@@ -28,8 +28,9 @@ def mounted(node, device, where='/mnt'):
         node.run(['umount', where])
 
 
-def append(node, seconds, ramp):
-    """The figures of fio.run().  'all_ops' counts those of the ramp too."""
-    got = fio.run(node, FILE, WORKLOAD, ROOM, seconds, ramp)
-    size = int(node.run(f'stat -c %s {FILE} && rm {FILE}').out)
-    return {**got, 'all_ops': size // WORKLOAD.bytes}
+@contextlib.contextmanager
+def appending(node, device):
+    """Inside, FILE can be made."""
+    with mounted(node, device):
+        yield
+        node.run(['rm', FILE])

@@ -2,6 +2,8 @@
 """The workloads, and what one run of fio reports about one of them."""
 
 import json
+import signal
+import statistics
 
 from rblab import CommandFailed
 from rblab.disk import parse_size
@@ -31,11 +33,17 @@ class Workload:
         self.bytes = parse_size(self.values.get('bs', 0))       # of a request
         self.side = ('read' if 'rw=randread' in options else
                      'mixed' if 'unified_rw_reporting' in options else 'write')
+        self.depth = int(self.values.get('iodepth', 1))
+        self.is_raw = 'iodepth' in self.values and bool(self.bytes)     # without a filesystem
+        self.scale = self.bytes / 1e6 if unit == 'MB/s' else 1          # of requests a second
+        self.writes = 0 if self.side == 'read' else 1 - int(self.values.get('rwmixread', 0)) / 100
+
+    def requests_to_write(self, size):
+        return round(size / self.bytes / self.writes)
 
     def requests(self, usual):
         """How many to count: whole batches, and enough to fill the queue."""
-        depth = int(self.values['iodepth'])
-        return max(round(usual * self.many / depth), 1) * depth
+        return max(round(usual * self.many / self.depth), 1) * self.depth
 
 
 WORKLOADS = [
@@ -57,6 +65,9 @@ WORKLOADS = [
     Workload('randwrite-batch8', '4 KiB random write, 8 at once',
              'rw=randwrite bs=4k iodepth=8 iodepth_batch_submit=8 iodepth_batch_complete_min=8',
              usual=False),
+    Workload('randwrite-batch32', '4 KiB random write, 32 at once',
+             'rw=randwrite bs=4k iodepth=32 iodepth_batch_submit=32 iodepth_batch_complete_min=32',
+             usual=False),
     Workload('randwrite-qd256', '4 KiB random write, QD 256', 'rw=randwrite bs=4k iodepth=256',
              usual=False),
     Workload('randread-qd1', '4 KiB random read, QD 1', 'rw=randread bs=4k iodepth=1', usual=False),
@@ -66,6 +77,12 @@ WORKLOADS = [
              'rw=randrw rwmixread=70 bs=4k iodepth=32 unified_rw_reporting=1', usual=False),
 ]
 USUAL = [one.name for one in WORKLOADS if one.usual]
+# Each of these writes goes to another chunk of a thin pool.
+CHUNK = 64 << 10
+THIN = FIRST_WRITE, AFTER_SNAPSHOT = [
+    Workload(name, title, f'rw=write:{CHUNK - 4096} bs=4k iodepth=32')
+    for name, title in [('first-write', '4 KiB first write, QD 32'),
+                        ('after-snapshot', '4 KiB write after a snapshot, QD 32')]]
 
 
 def named(name):
@@ -93,6 +110,39 @@ def measure(node, device, workload, size, timeout, until):
     if command.rc:
         raise CommandFailed(command)
     return parse(node.run(['cat', '/tmp/fio.json']).out, workload)
+
+
+def start(node, device, workload, size, offset=0):
+    """Run a workload until stop()."""
+    node.run('rm -f /tmp/fio*')         # fio would append to its logs
+    return node.spawn(['fio', *COMMON, f'--filename={device}', f'--size={size}',
+                       f'--offset={offset}', '--time_based', '--runtime=1d',
+                       '--write_iolog=/tmp/fio-issued.log', '--write_lat_log=/tmp/fio-ended',
+                       '--log_unix_epoch=1', *workload.options])
+
+
+def stop(node, workload, command):
+    """Return (time of its end, microseconds) of each request."""
+    command.kill(signal.SIGTERM)
+    command.wait(600)
+    parse(node.run(['cat', '/tmp/fio.json']).out, workload)     # for its errors
+    return parse_logs(node.run(['cat', '/tmp/fio-issued.log']).out,
+                      node.run(['cat', '/tmp/fio-ended_lat.1.log']).out, workload)
+
+
+def parse_logs(issued, ended, workload):
+    """fio logs the end of a request only in milliseconds, and without its fsync.
+
+    But it then issues the next one, and logs that in microseconds since its own start.
+    """
+    begins = [int(words[0]) / 1e6 for words in map(str.split, issued.splitlines())
+              if words[2] in ('read', 'write')]
+    logged = [(int(ms) / 1e3, int(ns) / 1e3)
+              for ms, ns, *_ in (line.split(',') for line in ended.splitlines())]
+    started = statistics.median(b - a for a, b in zip(
+        begins, sorted(end - us / 1e6 for end, us in logged))) + 0.0005     # fio rounds down
+    return [(started + end, (end - begin) * 1e6 if 'fsync' in workload.values else us)
+            for begin, end, (_, us) in zip(begins, begins[workload.depth:], logged)]
 
 
 def fill(node, device, size, offset=0, block='128k'):

@@ -1,15 +1,15 @@
 # SPDX-License-Identifier: GPL-2.0
 """Disks and links that are the limit, and what they allow at best.
 
-An emulated processor is about a hundred times slower than a real one.  These disks and links are
-slow too, and a slow clock does the rest.  So the design decides: round trips, flushes and bytes.
+An emulated processor is about a hundred times slower than a real one, and a slow clock makes up
+for that.  So the design decides: round trips, flushes and bytes.
 Times and speeds are those that the machines see.
 """
 
-import collections
 import contextlib
 import dataclasses
 import itertools
+import math
 
 from rblab.lab import Together
 
@@ -20,10 +20,12 @@ echo 1 >/proc/sys/net/ipv4/tcp_no_metrics_save
 echo {hystart} >/sys/module/tcp_cubic/parameters/hystart
 echo {segments} >/proc/sys/net/ipv4/tcp_min_tso_segs
 '''
-SLOW = 4
-# These systems take part in few of the usual rows.
-ONLY = {'bare': ('even/seqwrite-qd8', 'even/seqwrite-1m'),
-        'cached3': ('even/randwrite-qd1', 'even/ext4-append')}
+# As Linux treats an NVMe disk
+SSD_QUEUES = '''for queue in /sys/block/vd*/queue; do
+    echo 0 >$queue/rotational && echo none >$queue/scheduler
+done'''
+PART = 256 << 10        # a larger request counts as several, as in tests/vm/disk.c
+FAR_MS = 10             # TCP has to know a longer round trip from the start of a connection
 
 
 def device(place):
@@ -31,16 +33,9 @@ def device(place):
     return f'/dev/vd{chr(ord("a") + place)}'
 
 
-def block_stats(node, place):
-    name = node.disks[place].serial
-    return next(one for one in node.monitor('query-blockstats') if one.get('node-name') == name)
-
-
-def disk_work(node, place):
-    """What a disk has done so far, as QEMU counts it."""
-    stats = block_stats(node, place)['stats']
-    return collections.Counter(read=stats['rd_bytes'], written=stats['wr_bytes'],
-                               flushes=stats['flush_operations'])
+def set_cache(lab, place, mode):
+    command = f'echo {mode} >{device(place).replace("/dev/", "/sys/block/")}/cache_type'
+    Together([lambda node=node: node.run(command) for node in lab]).join()
 
 
 def set_delay(lab, host_ms):
@@ -49,115 +44,165 @@ def set_delay(lab, host_ms):
         lab.slow(a.number, b.number, delay=host_ms / 2)
 
 
-def delay_links(lab, round_trip_ms):
-    """For connections that are made from now on."""
+def delay_links(lab, round_trip_ms, later=False):
+    """For connections that are made from now on.  later: these will get a delay in any case."""
     set_delay(lab, round_trip_ms * lab.about['slow'])
     for node in lab:
-        node.run(TCP.format(hystart=0, segments=44) if round_trip_ms else
+        node.run(TCP.format(hystart=0, segments=44) if round_trip_ms or later else
                  TCP.format(hystart=1, segments=2))        # the defaults
+
+
+@dataclasses.dataclass(frozen=True)
+class Disk:
+    """A disk as its data sheet has it.  0 means no limit.
+
+    flush_ms    if not 0, it has a volatile cache and no FUA, so a durable write needs a flush
+    iops        requests a second
+    scattered   random writes of 4 KiB a second, if these are fewer
+    """
+
+    write_ms: float = 0
+    read_ms: float = 0
+    flush_ms: float = 0
+    mb_s: float = 0
+    read_mb_s: float = 0
+    iops: int = 0
+    scattered: int = 0
+
+    def describe(self):
+        return ', '.join([f'write {self.write_ms} ms', f'read {self.read_ms} ms',
+                          f'flush {self.flush_ms} ms' if self.flush_ms else 'write-through',
+                          *[f'{self.mb_s} MB/s'] * bool(self.mb_s),
+                          *[f'{self.scattered or self.iops:,} random writes'] * bool(self.iops)])
+
+    def serve_us(self, size, mb_s):
+        return max(math.ceil(size / PART) * per(1e6, self.iops), per(size, mb_s))
+
+    def scattered_us(self):
+        return max(per(1e6, self.scattered) - self.serve_us(4096, self.mb_s), 0)
+
+    def model(self, lag=1):
+        """struct model of tests/vm/disk.c.  lag: the latencies are so many times as long"""
+        return [*(ms * 1e3 * lag for ms in (self.write_ms, self.read_ms, self.flush_ms)),
+                per(1e6, self.iops), per(1024, self.mb_s), per(1024, self.read_mb_s),
+                self.scattered_us()]
+
+
+def per(amount, limit):
+    return amount / limit if limit else 0
 
 
 @dataclasses.dataclass
 class Hardware:
     """Three machines.
 
-    disk_ms        what a request or a flush takes, on n1, n2 and n3
-    mb_s           what each disk reads and writes together; 0: no limit
-    cache          a disk has a volatile cache and no FUA, so a durable write needs a flush
-    workloads      its usual rows
-    slow           {workload: how many times slower time passes}, where that is not SLOW
+    workloads   its usual rows: {workload: how many times slower time passes}
+    other_slow  {(workload, system): the same}, for a system that is far faster
+    lags        of the disks of n1, n2 and n3
     """
 
     name: str
-    workloads: tuple = ('write-fsync',)
-    slow: dict = dataclasses.field(default_factory=dict)
-    disk_ms: tuple = (5, 5, 5)
-    mb_s: int = 6
-    round_trip_ms: int = 5
-    cache: bool = True
+    disk: Disk
+    round_trip_ms: float
+    workloads: dict
+    other_slow: dict = dataclasses.field(default_factory=dict)
+    lags: tuple = (1, 1, 1)
 
     def describe(self):
-        times = self.disk_ms if len(set(self.disk_ms)) > 1 else self.disk_ms[:1]
-        return ', '.join([f'disks {" / ".join(map(str, times))} ms',
-                          *[f'{self.mb_s} MB/s'] * bool(self.mb_s),
-                          'volatile cache without FUA' if self.cache else 'write-through',
+        return '; '.join([self.disk.describe(),
+                          *(f'{lag} times as long on n{number}'
+                            for number, lag in enumerate(self.lags, 1) if lag > 1),
                           f'round trip {self.round_trip_ms} ms'])
 
     # -- in the lab --
 
+    @property
+    def distance_ms(self):
+        """The round trip outside of delays()."""
+        return self.round_trip_ms if self.round_trip_ms > FAR_MS else 0
+
+    def slow(self, workload, system):
+        return (self.other_slow.get((workload, system)) or self.workloads.get(workload)
+                or max(self.workloads.values()))
+
     @contextlib.contextmanager
-    def disks(self, lab, place):
-        """The disks at this place are like this inside.  Outside they are fast."""
+    def cache(self, lab, place):
+        """Outside, the disks at this place have a volatile cache."""
+        with contextlib.ExitStack() as undo:
+            if not self.disk.flush_ms:
+                set_cache(lab, place, 'write through')
+                undo.callback(set_cache, lab, place, 'write back')
+            yield
+
+    @contextlib.contextmanager
+    def delays(self, lab, place):
+        """Outside, the disks at this place are fast.  The clock must not change inside."""
+        slow = lab.about['slow']
+        set_delay(lab, self.round_trip_ms * slow)
+        for node, lag in zip(lab, self.lags):
+            node.disks[place].model(us * slow for us in self.disk.model(lag))
         try:
-            self.throttle(lab, place)
-            self.set_cache(lab, place, 'write through')
             yield
         finally:
-            UNLIMITED.throttle(lab, place)
-            self.set_cache(lab, place, 'write back')
-
-    def throttle(self, lab, place):
-        for node, ms in zip(lab, self.disk_ms):
-            node.disks[place].delay(ms * 1000 * lab.about['slow'])
-            node.monitor('block_set_io_throttle', id=block_stats(node, place)['qdev'],
-                         bps=self.mb_s * 10**6, bps_rd=0, bps_wr=0, iops=0, iops_rd=0, iops_wr=0)
-
-    def set_cache(self, lab, place, mode):
-        if not self.cache:
-            command = f'echo {mode} >{device(place).replace("/dev/", "/sys/block/")}/cache_type'
-            Together([lambda node=node: node.run(command) for node in lab]).join()
+            for node in lab:
+                node.disks[place].model(Disk().model())
+            set_delay(lab, self.distance_ms * slow)
 
     # -- on paper --
 
     def write_ms(self, durable):
         """The least time until two of the three disks have a write."""
-        steps = 2 if durable and self.cache else 1
-        own, *others = (ms * steps for ms in self.disk_ms)
+        own, *others = ((self.disk.write_ms + self.disk.flush_ms * durable) * lag
+                        for lag in self.lags)
         return sorted([own, *(ms + self.round_trip_ms for ms in others)])[1]
 
+    def read_ms(self):
+        own, *others = (self.disk.read_ms * lag for lag in self.lags)
+        return min(own, min(others) + self.round_trip_ms)
+
     def limit(self, workload):
-        """The speed that no system with two copies at once can pass; None on a filesystem.
+        """The best speed of a system that writes in place and waits for two copies, or None.
 
-        It is the lesser of two: the requests in flight over the least time of one, and the bytes
-        that a disk takes.  Reads go to the own disk.
+        It is the lesser of two: the requests in flight over the least time of one, and what the
+        disks can serve.  Each disk gets all writes, and a third of the reads.
         """
-        values = workload.values
-        if 'iodepth' not in values:
+        if not workload.is_raw:
             return None
-        size = workload.bytes
-        reads = 1 if workload.side == 'read' else int(values.get('rwmixread', 0)) / 100
-        ms = reads * self.disk_ms[0] + (1 - reads) * self.write_ms('fsync' in values)
-        limits = [int(values['iodepth']) * 1e3 / ms]
-        if self.mb_s:
-            limits.append(self.mb_s * 1e6 / size)
-        return min(limits) * (size / 1e6 if workload.unit == 'MB/s' else 1)
-
-    def account(self, got, requests, asked, done):
-        """What a run has cost the disk of n1, and the speed that this disk could keep up.
-
-        A short run may leave work for later, and seem faster than a long one.  So its speed is cut
-        down to that at which the disk moves all the bytes, also those that came after the run.
-
-        got: the run's figures; asked: bytes of all its requests; done: disk_work() for them
-        """
-        share = 1
-        if self.mb_s:
-            needed = got['iops'] * (done['read'] + done['written']) / requests
-            share = self.mb_s * 1e6 / max(needed, self.mb_s * 1e6)
-        return {'rate': got['rate'] * share, 'seen_rate': got['rate'],
-                'disk_per_byte': done['written'] / asked['written'] if asked['written'] else None,
-                'flushes': done['flushes'] / requests}
+        disk, writes, reads = self.disk, workload.writes, 1 - workload.writes
+        ms = reads * self.read_ms() + writes * self.write_ms('fsync' in workload.values)
+        write_us = (disk.serve_us(workload.bytes, disk.mb_s)
+                    + disk.scattered_us() * (workload.values['rw'] != 'write'))
+        serve_us = writes * write_us + reads * disk.serve_us(workload.bytes, disk.read_mb_s) / 3
+        return 1e6 / max(ms * 1e3 / workload.depth, serve_us) * workload.scale
 
 
-UNLIMITED = Hardware('unlimited', disk_ms=(0, 0, 0), mb_s=0, round_trip_ms=0)
-KINDS = {one.name: one for one in [
-    Hardware('even', ('randwrite-qd1', 'write-fsync', 'randwrite-qd32', 'mixed-qd32',
-                      'seqwrite-qd8', 'seqwrite-1m', 'ext4-append', 'pgbench'),
-             {'randwrite-qd1': 6, 'randwrite-qd32': 10, 'mixed-qd32': 6, 'ext4-append': 8,
-              'pgbench': 6}),
-    Hardware('write-through', cache=False),
-    Hardware('slow-follower', disk_ms=(5, 5, 50)),
-    Hardware('slow-own', disk_ms=(50, 5, 5)),
-    Hardware('far', ('randwrite-qd32', 'seqwrite-1m'), {'randwrite-qd32': 6, 'seqwrite-1m': 48},
-             disk_ms=(1, 1, 1), mb_s=0, round_trip_ms=50),
-]}
+SSD = Disk(0.4, 1.6, mb_s=175, read_mb_s=325, iops=45_000, scattered=10_000)   # 1/20 of an NVMe
+CLOUD = Disk(0.7, 0.6, mb_s=131, read_mb_s=131, iops=3000)
+SLOW_DISK = Disk(5, 5, 5, mb_s=6, read_mb_s=6)
+ONE_AT_A_TIME = 'randwrite-qd1', 'write-fsync', 'ext4-append', 'pgbench'
+ALL = [
+    Hardware('ssd', SSD, 1,
+             {**dict.fromkeys(ONE_AT_A_TIME, 48), 'seqwrite-1m': 48, 'randwrite-qd32': 52,
+              'mixed-qd32': 36, 'first-write': 12, 'after-snapshot': 10},
+             {('mixed-qd32', 'md'): 96}),
+    Hardware('cloud', CLOUD, 0.3,
+             {**dict.fromkeys(ONE_AT_A_TIME, 64), 'seqwrite-1m': 36, 'randwrite-qd32': 16,
+              'mixed-qd32': 9, 'rejoin': 20},
+             {('mixed-qd32', 'md'): 28}),
+    Hardware('desktop', dataclasses.replace(SSD, flush_ms=20), 1,
+             {'randwrite-qd1': 4, 'ext4-append': 6, 'randwrite-qd32': 5},
+             {('randwrite-qd1', 'md'): 48, ('randwrite-qd1', 'cached3'): 48,
+              ('randwrite-qd32', 'md'): 52}),
+    # DRBD has no third machine.
+    Hardware('slow-follower', SLOW_DISK, 5, {'write-fsync': 4}, lags=(1, 10, 1)),
+    Hardware('slow-own', SLOW_DISK, 5, {'write-fsync': 4}, lags=(10, 1, 1)),
+    Hardware('far', Disk(1, 1, 1), 50, {'randwrite-qd32': 6, 'seqwrite-1m': 40}),
+]
+# These are like no real disk, so they run only if they are named.
+OTHERS = [
+    Hardware('even', SLOW_DISK, 5,
+             {**dict.fromkeys(ONE_AT_A_TIME, 6), 'randwrite-qd32': 10, 'mixed-qd32': 6,
+              'seqwrite-qd8': 4, 'seqwrite-1m': 4}),
+    Hardware('write-through', dataclasses.replace(SLOW_DISK, flush_ms=0), 5, {'write-fsync': 4}),
+]
+KINDS = {one.name: one for one in ALL + OTHERS}

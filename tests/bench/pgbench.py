@@ -8,6 +8,7 @@ once and kept in build/bench, and each system gets a copy.
 import contextlib
 import hashlib
 import os
+import signal
 import subprocess
 
 from rblab import paths
@@ -19,7 +20,7 @@ import hardware
 
 DISK = 'system'
 MEMORY = 192            # MB that the machines need for this
-WORKLOAD = fio.Workload('pgbench', 'pgbench, simple-update, 4 clients', '', 'TPS')
+WORKLOAD = fio.Workload('pgbench', 'pgbench, simple-update, 4 clients', 'iodepth=4', 'TPS')
 
 ROOT = '/postgres'
 INSIDE = ['chroot', ROOT, 'setpriv', '--reuid=nobody', '--regid=nogroup', '--clear-groups', 'env',
@@ -49,8 +50,7 @@ pg_ctl -D /tmp/first -t 600 stop
 '''
 START = 'pg_ctl -D /mnt/data -l /tmp/log -t 600 start'
 STOP = 'pg_ctl -D /mnt/data -t 600 stop'
-RUN = ('cd /tmp && pgbench -n -b simple-update -M prepared -c 4 -T {seconds} -l --log-prefix=times '
-       '>&2 && cat times.* && rm times.*')
+RUN = 'exec pgbench -n -b simple-update -M prepared -c 4 -T {seconds} -l --log-prefix=/tmp/times'
 
 
 class Postgres:
@@ -95,23 +95,35 @@ class Postgres:
             self.shell('cat /mnt/data/base/5/* /mnt/data/global/* >/dev/null')
             yield
 
-    def run(self, seconds, ramp):
-        return parse(self.shell(RUN.format(seconds=ramp + seconds), ramp + seconds + 60), ramp)
+    def run(self, seconds):
+        self.shell(RUN.format(seconds=seconds), seconds + 60)
+        return figures(self.take_log())
+
+    def start(self):
+        return self.node.spawn([*INSIDE, 'sh', '-c', RUN.format(seconds=86400)])
+
+    def stop(self, command):
+        """pgbench takes this signal for the end of its time."""
+        command.kill(signal.SIGALRM)
+        command.wait(600, check=True)
+        return self.take_log()
+
+    def take_log(self):
+        return parse(self.node.run(f'cd {ROOT}/tmp && cat times.* && rm times.*').out)
 
 
-def parse(log, ramp):
-    """The figures of fio.run(), from pgbench's line for each transaction.
+def parse(log):
+    """(time of its end, microseconds) of each transaction"""
+    return [(int(seconds) + int(us) / 1e6, int(latency))
+            for _, _, latency, _, seconds, us in map(str.split, log.splitlines())]
 
-    'all_ops' counts those of the ramp too.
-    """
-    ended = [(int(seconds) + int(us) / 1e6, int(latency))
-             for _, _, latency, _, seconds, us in map(str.split, log.splitlines())]
-    begin = min(end - latency / 1e6 for end, latency in ended) + ramp
-    times = sorted(latency for end, latency in ended if end > begin)
-    if not times:
-        raise ValueError('pgbench finished no transaction after its ramp')
-    rate = len(times) / (max(ended)[0] - begin)
-    return {'rate': rate, 'iops': rate, 'ops': len(times), 'all_ops': len(ended),
-            'max_us': times[-1],
+
+def figures(ended):
+    """Those of fio.run()."""
+    if not ended:
+        raise ValueError('pgbench finished no transaction')
+    times = sorted(latency for _, latency in ended)
+    rate = len(times) / (max(ended)[0] - min(end - latency / 1e6 for end, latency in ended))
+    return {'rate': rate, 'iops': rate, 'ops': len(times), 'max_us': times[-1],
             **{field: times[int(len(times) * float(percent) / 100)]
                for field, percent in fio.PERCENTILES.items()}}

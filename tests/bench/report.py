@@ -3,26 +3,31 @@
 
 import statistics
 
-RATIOS = [('encrypted3', 'md'), ('cached3', 'md'), ('raftblk3', 'md'), ('encrypted3', 'md-wg'),
+RATIOS = [('encrypted3', 'md'), ('encrypted3', 'drbd'), ('cached3', 'md'),
+          ('raftblk3', 'md'), ('encrypted3', 'md-wg'),
           ('shards3', 'encrypted3'), ('pooled3', 'encrypted3'), ('raftblk3', 'drbd'),
           ('raftblk2', 'drbd'), ('raftblk3', 'bare'), ('drbd', 'bare')]
 HEADINGS = {
     'rate': 'Speed (IOPS; sequential writes in MB/s; pgbench in transactions a second)',
     'busy': 'The busiest processor, % of the time; far above 50, the emulator is a limit',
+    'others': "Other work on the host, % of its processors' time",
     'slow': 'How many times slower time passed in the machines',
     'p50_us': 'Latency, median, µs',
     'p99_us': 'Latency, 99th percentile, µs',
     'tail': 'Latency, 99th percentile : median',
     'disk_per_byte': 'Bytes written to the disk of n1 per byte',
+    'read_per_byte': 'Bytes read from the disk of n1 per byte written',
     'flushes': 'Flushes of the disk of n1 per request',
     'cpu_us': 'Processor time of the host per request, all machines together, µs',
     'frames': 'Frames on the wire per request',
 }
 # These are measured only there.  Each has its number of decimals.
-ON_HARDWARE = {'busy': 0, 'slow': 0, 'disk_per_byte': 2, 'flushes': 2}
+ON_HARDWARE = {'busy': 0, 'others': 0, 'slow': 0, 'disk_per_byte': 2, 'read_per_byte': 2,
+               'flushes': 2}
 INSTRUCTIONS = {
-    'instructions': 'Thousands of instructions per request, all machines together, on RAM disks',
+    'instructions': 'Thousands of instructions per request, all machines together',
     'busiest': 'Thousands of instructions per request, the busiest thread',
+    'worker': "Thousands of instructions per request, the leader's worker",
 }
 SHORT = {'raftblk3': 'raftblk/3', 'encrypted3': 'encrypted/3', 'raftblk2': 'raftblk/2',
          'cached3': 'cached/3', 'shards3': 'shards/3', 'md-wg': 'md/WireGuard',
@@ -130,12 +135,7 @@ class Report:
         return '\n\n'.join(blocks + [text_table(*table) for table in self.tables()])
 
     def markdown(self):
-        blocks = [self.conditions()]
-        for heading, (head, *rows) in self.tables():
-            lines = [f'**{heading}**', '', markdown_row(head),
-                     '|---|' + '---:|' * (len(head) - 1), *map(markdown_row, rows)]
-            blocks.append('\n'.join(lines))
-        return '\n\n'.join(blocks)
+        return '\n\n'.join([self.conditions(), *(markdown_table(*one) for one in self.tables())])
 
     def conditions(self):
         about = self.data['conditions']
@@ -151,7 +151,8 @@ class Report:
             f'before; {about["qemu"]}, {about["accel"]}',
             f'- guests: Linux {about["kernel"]}, one CPU, {about["mem"]} MB each',
             f'- lower device: {lower}; working area {about["size"]}, log {about["log"]}',
-            f'- rounds: {about["rounds"]}, {about["runtime"]} s per measurement, medians; '
+            f'- rounds: {about["rounds"]}, medians; '
+            + f'{about["runtime"]} s per measurement; ' * (not self.hardware) +
             f'largest difference between rounds {share_:.0%} ({where})',
             *self.hardware_lines()])
 
@@ -176,6 +177,12 @@ def text_table(heading, rows):
 
 def versus(pair):
     return ' : '.join(SHORT[system] for system in pair)
+
+
+def markdown_table(heading, table):
+    head, *rows = table
+    return '\n'.join([f'**{heading}**', '', markdown_row(head),
+                      '|---|' + '---:|' * (len(head) - 1), *map(markdown_row, rows)])
 
 
 def markdown_row(cells):

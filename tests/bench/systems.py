@@ -5,6 +5,7 @@ All are made at the beginning.  Then only one at a time is up, so that the
 heartbeats of the others cost nobody anything.
 """
 
+import contextlib
 import time
 
 from rblab import thin
@@ -61,7 +62,7 @@ class System:
 
     name = title = ''
     nodes = 1               # how many machines take part
-    least_ramp = 0          # seconds of writing until it is in its steady state
+    cache_bytes = 0         # so many writes complete before any has to wait
 
     def __init__(self, sizes):
         self.sizes = sizes
@@ -103,6 +104,18 @@ class System:
     def level(self):
         """Do all members have everything that was written?"""
         return True
+
+    def batch(self):
+        """The bytes of writes that it gathers, and then writes a second time."""
+        return 0
+
+    def warm_up(self, device, size, offset):
+        """After a start, do what the first minutes of use would do to the working area."""
+
+    @contextlib.contextmanager
+    def area(self, workload, offset):
+        """Inside, the working area is as the workload needs it.  Yield where it begins."""
+        yield offset
 
     def drain(self, device):
         """Wait for writes that have completed, but not left the memory of n1."""
@@ -191,6 +204,12 @@ class Drbd(System):
     def device(self):
         return '/dev/drbd0'
 
+    def warm_up(self, device, size, offset):
+        """The first write to each 4 MiB also goes to the activity log."""
+        extents = fio.Workload('extents', '', 'rw=write:4092k bs=4k iodepth=32')
+        fio.measure(self.front, device, extents, size, 600,
+                    [f'--offset={offset}', f'--number_ios={(parse_size(size) >> 22) + 1}'])
+
     def level(self):
         return self.adm(self.front, 'dstate').strip() == 'UpToDate/UpToDate'
 
@@ -200,9 +219,9 @@ class Drbd(System):
 
 
 class Md(System):
-    """md RAID 1 over the own disk and two NVMe/TCP targets, without a bitmap.
+    """md RAID 1 over the own disk and two NVMe/TCP targets.  All is default.
 
-    Reads go to the own disk, as they do with the others.
+    So it reads from all three, and has no bitmap, because the disks are below 100 GB.
     """
 
     name, title, nodes = 'md', 'md over NVMe/TCP, 3 copies', 3
@@ -220,8 +239,7 @@ class Md(System):
     def make(self):
         self.everywhere(self.make_node)
         self.mdadm('--create', self.device(), '--run', '--level=1', '--raid-devices=3',
-                   '--metadata=1.2', '--bitmap=none', '--assume-clean',
-                   self.lower, '--write-mostly', *self.connect())
+                   '--assume-clean', self.lower, *self.connect())
 
     def make_node(self, node):
         if node is self.front:
@@ -341,10 +359,14 @@ class Raftblk(System):
     def all_vote(self):
         return [m['part'] for m in self.status()['members']] == ['voter'] * self.nodes
 
-    def level(self):
+    def batch(self):
+        """As raftblk_batch_bytes() has it."""
+        return min(parse_size(self.sizes['log']) // 8, 8 << 20)
+
+    def level(self, members=None):
         """n1 leads, and every member has applied the last entry."""
-        states = [self.status(node) for node in self.members]
-        return (states[0]['role'] == 'leader'
+        states = [self.status(node) for node in members or self.members]
+        return (states[0]['role'] == 'leader' and not any(one.get('catchup') for one in states)
                 and {state['applied'] for state in states} == {states[0]['last']})
 
     def written(self):
@@ -379,7 +401,7 @@ class Raftblk3Cached(Raftblk3):
 
     name, title = 'cached3', 'raftblk, 3 members, encrypted, with the cache'
     settings = ['cache=writeback']
-    least_ramp = 4          # the cache has to fill, and apply has to begin
+    cache_bytes = 32 << 20
 
     def drain(self, device):
         self.front.run(['sync', device])
@@ -424,13 +446,17 @@ class Raftblk3Sharded(Raftblk3):
 
 
 class Raftblk3Pooled(Raftblk3):
-    """A new volume in a pool, whose thin volumes have all their blocks already."""
+    """A new volume in a pool.  Its first half has all its blocks, and its second half none."""
 
     name, title, settings = 'pooled3', 'raftblk, 3 members, encrypted, in a pool', []
     pool = 'bench'
+    has_slots = False       # the spare slots have their blocks too
 
     def lower_size(self):
-        return 2 * super().lower_size()
+        return super().lower_size() * 2 + self.half() * 2
+
+    def half(self):
+        return parse_size(self.sizes['size'])
 
     def make_node(self, node):
         super().make_node(node)
@@ -450,19 +476,32 @@ class Raftblk3Pooled(Raftblk3):
             node.raftblk('join', first.name, '--vg', self.pool, '--addr', node.address,
                          '--token', token, timeout=300)
         self.everywhere(self.tend)
-        first.raftblk('create', f'{self.pool}/{self.name}', '--size', self.sizes['size'],
+        first.raftblk('create', f'{self.pool}/{self.name}', '--size', str(2 * self.half()),
                       '--log-size', self.sizes['log'], *self.layout(), timeout=300)
         for node in self.members:
             node.raftblk('attach', f'{self.pool}/{self.name}', timeout=120)
-        self.fill('60k', parse_size(self.sizes['log']))        # too small for the spare slots
-        self.fill('1M', SPARE_SLOTS)
+        first.run(['blkdiscard', '-z', '-l', str(self.half()), self.device()], timeout=600)
+        self.fill('60k', parse_size(self.sizes['log']), 0)      # too small for the spare slots
 
-    def fill(self, block, more):
-        """Write the whole volume, and then at least so many more bytes."""
-        size = parse_size(self.sizes['size'])
-        for _ in range(1 - more // -size):
-            self.front.run(f'yes | dd of={self.device()} bs={block} iflag=fullblock,count_bytes '
-                           f'oflag=direct count={size}', timeout=600)
+    def fill(self, block, total, offset):
+        fio.measure(self.front, self.device(),
+                    fio.Workload('fill', '', f'rw=write bs={block} iodepth=8'),
+                    self.half() - offset, 600, [f'--offset={offset}', f'--io_size={total}'])
+
+    @contextlib.contextmanager
+    def area(self, workload, offset):
+        snapshot = f'{self.pool}/{self.name}@before'
+        if workload.unit == 'MB/s' and not self.has_slots:
+            self.fill('1m', SPARE_SLOTS, offset)
+            self.has_slots = True
+        if workload is fio.AFTER_SNAPSHOT:
+            self.front.raftblk('snapshot', 'create', snapshot, timeout=300)
+        self.wait_level()
+        yield self.half() if workload is fio.FIRST_WRITE else offset
+        if workload is fio.FIRST_WRITE:
+            self.front.run(['blkdiscard', '-f', '-o', str(self.half()), self.device()], timeout=600)
+        if workload is fio.AFTER_SNAPSHOT:
+            self.front.raftblk('snapshot', 'delete', snapshot, timeout=300)
 
     def up(self):
         self.everywhere(lambda node: node.raftblk('up', self.pool, timeout=120))

@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: GPL-2.0
+"""The rows of the tables: which systems run which workload on which hardware."""
+
+import ext4
+import fio
+import pgbench
+import rejoin
+
+WORKLOADS = {one.name: one for one in [*fio.WORKLOADS, ext4.WORKLOAD, pgbench.WORKLOAD,
+                                       rejoin.WORKLOAD, fio.FIRST_WRITE, fio.AFTER_SNAPSHOT]}
+# These systems take part in few of the usual rows.
+ONLY = {'bare': ('ssd/randwrite-qd32', 'cloud/randwrite-qd32', 'cloud/seqwrite-1m',
+                 'even/seqwrite-qd8', 'even/seqwrite-1m'),
+        'cached3': ('desktop/randwrite-qd1', 'desktop/ext4-append',
+                    'even/randwrite-qd1', 'even/ext4-append')}
+# Only these systems can run these workloads.
+ABLE = {rejoin.WORKLOAD: ('encrypted3', 'raftblk3'),
+        fio.FIRST_WRITE: ('pooled3',), fio.AFTER_SNAPSHOT: ('pooled3',)}
+# The usual rows of a pool, if md or DRBD are measured too
+POOLED = 'ssd/randwrite-qd1', 'ssd/randwrite-qd32', 'ssd/first-write', 'ssd/after-snapshot'
+
+
+class Row:
+    """A workload on some hardware or None.  slow: {system: how many times slower time passes}"""
+
+    def __init__(self, workload, on, args):
+        self.workload, self.hardware, self.seconds = workload, on, args.runtime
+        self.name, self.title = workload.name, workload.title
+        if on:
+            self.name, self.title = f'{on.name}/{self.name}', f'{on.name}: {self.title}'
+        self.systems = [system for system in args.systems if self.takes(system, args)]
+        self.slow = {system: args.slow or on.slow(workload.name, system)
+                     for system in self.systems if on}
+        self.distance_ms = on.distance_ms if on else 0
+        # Rows share a running load, unless it uses up its area.
+        self.load = self.name if workload in fio.THIN else workload.name
+
+    def takes(self, system, args):
+        if system not in ABLE.get(self.workload, [system]):
+            return False
+        if args.workloads or not self.hardware:
+            return True
+        if system == 'pooled3' and {'md', 'drbd'} & set(args.systems):
+            return self.name in POOLED
+        return self.name in ONLY.get(system, [self.name])
+
+    def about(self):
+        """As the JSON file has it."""
+        about = {'title': self.title, 'unit': self.workload.unit, 'fio': self.workload.options,
+                 'systems': self.systems, 'seconds': self.seconds}
+        if self.hardware:
+            about.update(limit=self.hardware.limit(self.workload), slow=self.slow)
+        return about
+
+
+def chosen(args):
+    """Unless workloads are named, each hardware has its own."""
+    rows = [Row(WORKLOADS[name], on, args) for on in args.hardware or [None]
+            for name in args.workloads or (on.workloads if on else fio.USUAL)]
+    return [row for row in rows if row.systems]
+
+
+def in_turns(rows, systems, rounds):
+    """Return (round, system, row) of each figure, in the order of measuring.
+
+    Each round begins with another system.  Snapshots come last, because dm-thin copies a chunk
+    even after the snapshot that shared it is deleted.
+    """
+    rows = sorted(rows, key=lambda row: (row.distance_ms, list(WORKLOADS).index(row.workload.name)))
+    figures = []
+    for turn in range(rounds):
+        shift = turn % len(systems)
+        figures += [(turn + 1, system, row) for system in systems[shift:] + systems[:shift]
+                    for row in rows if system in row.systems]
+    return sorted(figures, key=lambda figure: figure[2].workload is fio.AFTER_SNAPSHOT)
