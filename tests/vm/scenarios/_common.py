@@ -204,6 +204,10 @@ def bytes_sent(lab):
     return sum(link['bytes'] for link in lab.net.stats().values())
 
 
+def bytes_read(node):
+    return int(node.run('cat /sys/block/vda/stat').out.split()[2]) * 512
+
+
 def bytes_written(node):
     """What has gone to the machine's first disk."""
     return int(node.run('cat /sys/block/vda/stat').out.split()[6]) * 512

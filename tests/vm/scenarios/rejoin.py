@@ -4,7 +4,7 @@
 import os
 import time
 
-from _common import DEVICE, VOLUME, back, caught_up, expect, leader, up
+from _common import DEVICE, VOLUME, back, bytes_read, caught_up, expect, leader, up
 from _huge import form_huge
 
 LAB = {'nodes': 3, 'disk': '1T', 'mem': 512}
@@ -17,10 +17,6 @@ MISSED = WRITES * 4096
 # With --thread, the job dies with fio.  Otherwise it has a session of its own.
 FIO = (f'fio --name=w --thread --filename={DEVICE} --direct=1 --ioengine=libaio --norandommap '
        '--rw=randwrite --bs=4k --size=1000G --output-format=terse')
-
-
-def bytes_read(node):
-    return int(node.run('cat /sys/block/vda/stat').out.split()[2]) * 512
 
 
 def comes_back(lab, away, load):
