@@ -101,10 +101,8 @@ install: all
 		> $(DESTDIR)$(GENDIR)/raftblk-generator
 	chmod 755 $(DESTDIR)$(GENDIR)/raftblk-generator
 	sed 's|@SBINDIR@|$(SBINDIR)|g' dist/60-raftblk.rules.in > $(DESTDIR)$(UDEVDIR)/60-raftblk.rules
-	for unit in raftblk@ raftblk-verify@ raftblk-service@ raftblk-failed@ raftblk-guard \
-		raftblk-lvm@ raftblk-members raftblk-client@ raftblk-tend@ raftblk-snapshot@; do \
-		sed 's|@SBINDIR@|$(SBINDIR)|g' dist/systemd/$$unit.service.in \
-			> $(DESTDIR)$(UNITDIR)/$$unit.service; \
+	for unit in dist/systemd/*.service.in; do \
+		sed 's|@SBINDIR@|$(SBINDIR)|g' $$unit > $(DESTDIR)$(UNITDIR)/$$(basename $$unit .in); \
 	done
 	install -m 644 dist/systemd/*.timer $(DESTDIR)$(UNITDIR)
 

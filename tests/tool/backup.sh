@@ -75,6 +75,12 @@ check "a large volume with one sector" backup
 check "is sound" qemu-img check -q "$(newest)"
 check "has that sector" qemu-io -r -c "read -P 1 $((2 ** 41 + 512)) 512" "$(newest)"
 check "and nothing else" stores 1
+peak() { PEAK=1 backup "$@" 2> /dev/null | awk '/^VmHWM/ { print $2 }'; }
+large=$(peak full) again=$(GENERATION=2 peak)
+fresh vol0 10G && empty && write 1 1 1
+small=$(peak)
+check "it takes about the memory of a small one: $large and $again KiB, against $small" \
+	test $((large < small + 4096 && again < small + 4096 && large && again)) = 1
 
 # ---- the log ----
 
@@ -112,7 +118,7 @@ check "a machine without a note" good_backup
 says "has added no file"
 
 cp --sparse=always "$DEV" "$TMP/right" && cp --sparse=always "$MODEL" "$TMP/model-right"
-unseen 640 9 && write 100000 8 9 1
+unseen 640 9 && write 100000 8 9 1 && write 1500000 8 9 1
 check "another member, with wrong data where this one has data, and where it has none" other
 cp --sparse=always "$TMP/right" "$DEV" && cp --sparse=always "$TMP/model-right" "$MODEL"
 check "this member's next backup has its own data again" good_backup
@@ -120,6 +126,96 @@ silent
 check "all sums are right" sums
 chmod u+w "$DIR/0001.qcow2" && poke "$DIR/0001.qcow2" $((65536 + 7))
 GENERATION=3 refused "a chain that cannot be compared" 1 "0001.qcow2 has a damaged table" backup
+
+# ---- snapshots ----
+
+fresh vol0 70M --size 32M && empty && write 0 4096 1 && backup > /dev/null
+cp --sparse=always "$DEV" "$TMP/right" && cp "$MODEL" "$TMP/model-right" && unseen 128 2
+SNAPSHOT=a-name-that-has-31-characters-x check "a snapshot that differs without a write" good_backup
+says "0002.qcow2: vol0@a-name-that-has-31-characters-x, changes since 0001.qcow2"
+cp --sparse=always "$TMP/right" "$DEV" && cp "$TMP/model-right" "$MODEL"
+check "the next backup has the member's data again" good_backup
+silent
+
+# ---- lost blocks ----
+
+unreadable() { BAD=$((start + $1 * 4096)) LD_PRELOAD=$O/userspace/eio.so backup; }
+lacks() { dd if=/dev/zero of="$MODEL" bs=4k seek="$1" count=1 conv=notrunc status=none; }
+lost_sectors() { [ "$(od -An -tu4 -j272 -N4 "$(newest)")" -eq "$1" ]; }
+fresh vol0 70M --size 32M && empty && write 0 4096 90 && cp "$MODEL" "$TMP/model-right"
+start=$(grep -obam1 'Z\{512\}' "$DEV" | sed -n '1s/:.*//p')
+refused "a block that cannot be read" 1 "--force backs up the rest" unreadable 100
+FORCE=1 check "with --force" unreadable 100
+says "^  bytes 409600 to 413695$"
+lacks 100
+check "the file has all the rest" is_model "$(newest)"
+check "and its label counts the block" lost_sectors 8
+cp "$TMP/model-right" "$MODEL"
+check "the next backup gets the block, once it can be read" good_backup
+FORCE=1 check "a lost block that the chain has" unreadable 100
+check "stays in it" is_model "$(newest)"
+check "and is not counted" lost_sectors 0
+for block in 63 64 255; do "$MK" stale "$DEV" $((block * 8)) && lacks $block; done
+refused "blocks that the disk returns with old data" 1 "has lost blocks" backup
+for time in first second; do
+	FORCE=1 GENERATION=2 check "with --force, the $time time" good_backup
+	says "^  bytes 258048 to 266239$"
+	check "its label counts them" lost_sectors 24
+done
+fresh vol0 70M --size 32M --block-size 512 && empty && "$O/userspace/mkring" "$DEV" 1:1:12:0
+"$MK" stale "$DEV" 0 && "$MK" stale "$DEV" 8
+head -c 4096 /dev/zero | tr '\0' '\1' > "$MODEL" && truncate -s 32M "$MODEL"
+FORCE=1 check "the log has all of one lost block, and half of another" good_backup
+says "^  bytes 4096 to 8191$"
+fresh vol0 70M && "$O/userspace/mkring" "$DEV" --behind 1
+FORCE=1 refused "--force accepts no other flaw" 1 "is catching up" backup
+
+# ---- --every, and the metrics ----
+
+at() { TIME=$(date -d "$1" +%s) EVERY=${EVERY:-86400} backup "${@:2}"; }
+due() { at "$@" | grep qcow2; }
+not_due() { local said; said=$(at "$@") && [ -z "$said" ]; }
+metric() { "$MK" metrics "$TMP" | grep -x "raftblk_backup_$1_seconds{.*} $2"; }
+export TZ=PST8
+fresh vol0 70M --size 32M && write 0 8 1 && rm -r "$DIR" "$TMP/vol0.stamp"
+refused "a timer without its directory" 1 "mkdir" at now
+check "is known to the metrics" metric interval 86400
+check "as one without a backup" metric timestamp 0
+empty
+check "the first backup is due" due "2024-01-02 00:10"
+check "no other on that local day" not_due "2024-01-02 23:50"
+check "nor a full one" not_due "2024-01-02 23:50" full
+check "one on the next day" due "2024-01-03 00:05"
+EVERY=604800 check "a week ends on Sunday" not_due "2024-01-07 23:00"
+EVERY=604800 check "and the next begins on Monday" due "2024-01-08 01:00"
+check "a clock that is ahead" due "2090-01-01"
+check "stops no later backup" due "2024-01-09"
+check "and does not count" metric timestamp "$(date -d 2024-01-09 +%s)"
+for i in 1 2 3 4; do cp --sparse=always "$DEV" "$DEV$i"; done
+for i in 1 2 3 4; do DEV=$DEV$i at "2024-01-10" 2> /dev/null || echo failed & done | cat > "$TMP/four"
+check "of four at once, one makes it, and none fails" test "$(wc -l < "$TMP/four")" = 1
+chmod u+w "$DIR/0001.qcow2" && poke "$DIR/0001.qcow2" $((65536 * 5))
+"$RAFTBLK" backups "$DIR" --check > /dev/null 2>&1
+check "after a check has found damage, one is due at once" due "2024-01-10"
+says "is full, because a check has found 0001.qcow2 damaged"
+check "but only one" not_due "2024-01-10"
+chmod u+w "$(newest)" && truncate -s -1 "$(newest)"
+check "a broken chain does not stop the timer" due "2024-01-10"
+says "was cut off"
+fresh other 70M --size 32M
+refused "the directory of another volume does" 1 "has the backups of" at "2024-01-10"
+fresh vol0 70M --size 32M && write 0 8 1
+check "the backup of another volume of this name does not count" due "2024-01-10"
+rm -f "$(newest)"
+check "nor does one that is gone" due "2024-01-10"
+says "was lost or never finished"
+"$MK" stale "$DEV" 0 && FORCE=1 GENERATION=2 at "2024-01-11" > /dev/null 2>&1
+check "a backup that lacks blocks is no good one" metric timestamp "$(date -d 2024-01-10 +%s)"
+for bad in "vol0 . --every 1" "vol0 . --every 0s" "vol0 - --every 1d" "tank/db@a . --every 1d" \
+	"vol0 - --keep 1" "vol0 . --keep 0"; do
+	read -ra words <<< "$bad"
+	refused "backup $bad" 2 "${words[2]}" "$RAFTBLK" backup "${words[@]}"
+done
 
 # ---- the restore, as the manual and the help have it ----
 

@@ -22,6 +22,8 @@ cat > "$TMP/volumes" <<'JSON'
 JSON
 "$O/userspace/toolunit" --metrics "$TMP/volumes" > "$TMP/metrics"
 "$O/userspace/toolunit" --pool metrics >> "$TMP/metrics"
+echo 1700000000 86400 > "$TMP/vol0.stamp"
+"$O/userspace/mkbackup" metrics "$TMP" >> "$TMP/metrics"
 
 sed 's/"n2"/"a\\"b\\\\c"/' "$TMP/volumes" > "$TMP/odd"
 "$O/userspace/toolunit" --metrics "$TMP/odd" | grep -qF 'member="a\"b\\c",id="2"'

@@ -5,19 +5,25 @@
  * usage: mkbackup change DEV MODEL SEED SECTORS    random writes; the volume grows to SECTORS
  *        mkbackup write DEV MODEL SECTOR COUNT BYTE [VERSION]
  *        mkbackup backup DEV DIR|- [full]
+ *        mkbackup stale DEV SECTOR                 the block there is lost, but can be read
+ *        mkbackup metrics FOLDER                   of vol0
  *
- * MODEL is a plain file that gets the same writes.  The notes are in the folder of DEV, and
- * GENERATION in the environment is the member's data generation; 1 by default.
+ * MODEL is a plain file that gets the same writes.  Notes and stamps are in the folder of DEV.
+ * GENERATION in the environment is the member's data generation; 1 by default.  SNAPSHOT and TIME
+ * are for the label; FORCE and EVERY stand for the options.  PEAK prints the peak of its memory.
  */
 #include <fcntl.h>
 #include <libgen.h>
 #include <stdlib.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "../../userspace/backup/chain.h"
+#include "../../userspace/backup/stamp.h"
 #include "../../userspace/disk/format.h"
 #include "../../userspace/disk/ring.h"
 #include "../../userspace/lib/error.h"
+#include "../../userspace/lib/random.h"
 
 #define WRITE_SECTORS	4096
 
@@ -83,30 +89,73 @@ static int change(unsigned int seed, u64 sectors)
 	return checkpoint();
 }
 
+static int make_stale(const char *path, u64 sector)
+{
+	u64 block = 1ULL << (sector % RAFTBLK_CHUNK_SECTORS / RAFTBLK_BLOCK_SECTORS);
+
+	begin(path, "/dev/null");
+	raftblk_lost_add(&f.ckpt.lost, sector / RAFTBLK_CHUNK_SECTORS, block, block,
+			 f.ckpt.applied.index);
+	return format_ckpt(&dev, &f.super, &f.ckpt);
+}
+
+static u64 setting(const char *name, u64 otherwise)
+{
+	return getenv(name) ? strtoull(getenv(name), NULL, 10) : otherwise;
+}
+
 static int backup(const char *path, const char *dir, bool full)
 {
+	const struct backup_options o = { .dir = dir, .full = full, .every = setting("EVERY", 0) };
 	struct sink out = { .fd = STDOUT_FILENO, .name = "the standard output" };
 	static struct frozen from;
-	const char *name = from.find.super.name;
-	u64 generation = atoll(getenv("GENERATION") ?: "1");
+	const struct image_request req = {
+		.name = from.find.super.name,
+		.snapshot = getenv("SNAPSHOT") ?: "",
+		.time = setting("TIME", time(NULL)),
+		.generation = setting("GENERATION", !getenv("SNAPSHOT")),
+		.force = getenv("FORCE"),
+	};
 	static struct chain chain;
 	int ret;
 
 	must(frozen_open(&from, path));
-	if (frozen_flaw(&from))
-		return fail(EXIT_ERROR, "the copy %s", frozen_flaw(&from));
+	if (frozen_flaw(&from, req.force))
+		return fail(EXIT_ERROR, "the copy %s", frozen_flaw(&from, req.force));
 	if (!strcmp(dir, "-"))
-		return image_write(&from, name, generation, &chain.base, &out);
-	ret = chain_open(&chain, dir, name, full, dirname(strdupa(path))) ?:
-	      chain_write(&chain, &from, name, generation) ?: chain_publish(&chain, generation);
+		return image_write(&from, &req, &chain.base, &out);
+	stamp_folder = dirname(strdup(path));
+	if (o.every)
+		stamp_expect(req.name, o.every);
+	ret = chain_open(&chain, &o, req.name, stamp_folder);
+	if (!ret && chain_is_due(&chain, UUID_TEXT(from.find.super.uuid), o.every, req.time))
+		ret = chain_write(&chain, &from, &req) ?: chain_publish(&chain, req.generation);
+	if (!ret)
+		stamp_backup(&chain.newest);
 	chain_close(&chain);
+	if (getenv("PEAK"))
+		must(system("grep VmHWM /proc/$PPID/status"));
 	return ret;
+}
+
+static int print_metrics(const char *folder)
+{
+	stamp_folder = folder;
+	for (enum stamp_metric metric = 0; metric < STAMP_METRICS; metric++) {
+		stamp_describe(metric);
+		stamp_print(metric, NULL, "5e1f", "vol0");
+	}
+	return EXIT_OK;
 }
 
 int main(int argc, char **argv)
 {
 	if (argc >= 4 && !strcmp(argv[1], "backup"))
 		return backup(argv[2], argv[3], argc > 4);
+	if (argc == 4 && !strcmp(argv[1], "stale"))
+		return make_stale(argv[2], atoll(argv[3]));
+	if (argc == 3 && !strcmp(argv[1], "metrics"))
+		return print_metrics(argv[2]);
 	if (argc < 6)
 		return EXIT_USAGE;
 	begin(argv[2], argv[3]);

@@ -42,12 +42,15 @@ static int read_tables(struct base *b, u64 table)
 {
 	static u64 one[TABLE_CLUSTERS];
 
-	memset(b->place, CLUSTER_ABSENT, sizeof(b->place));
+	if (b->filled)
+		memset(b->place, CLUSTER_ABSENT, sizeof(b->place));
+	b->filled = false;
 	for (u32 i = b->nr; i--;) {
 		int found = qcow2_read_table(b->fd[i], &b->label[i], table, one);
 
 		if (found < 0)
 			return unreadable(b, i, found);
+		b->filled |= found;
 		for (u32 k = 0; found && k < TABLE_CLUSTERS; k++) {
 			if (one[k] == CLUSTER_ABSENT)
 				continue;
@@ -62,6 +65,14 @@ static int read_tables(struct base *b, u64 table)
 static int load_table(struct base *b, u64 table)
 {
 	return b->nr_open && b->table == table ? EXIT_OK : open_files(b) ?: read_tables(b, table);
+}
+
+int base_has_table(struct base *b, u64 table, bool *has)
+{
+	int ret = load_table(b, table);
+
+	*has = b->filled;
+	return ret;
 }
 
 int base_is_foreign(struct base *b, u64 cluster, bool *foreign)

@@ -17,7 +17,8 @@
  * @own: the last one that this machine has made; @nr: none is known
  * @generation: of the member, before the snapshot for that file
  * @nr_open: how many of @fd are in use; 0 until data is read
- * @place: for each cluster of table number @table, see qcow2_read_table()
+ * @filled: a file has table number @table
+ * @place: for each cluster of that table, see qcow2_read_table()
  * @newest: for each of these, the newest file in which it is not absent
  */
 struct base {
@@ -31,12 +32,16 @@ struct base {
 	u32 nr_open;
 	int fd[CHAIN_FILES];
 	u64 table;
+	bool filled;
 	u64 place[TABLE_CLUSTERS];
 	u8 newest[TABLE_CLUSTERS];
 };
 
 /* Refuse to build on file @i.  @why: words that follow its name */
 int base_refuse(const struct base *b, u32 i, const char *why);
+
+/* Does any file have a cluster in table number @table? */
+int base_has_table(struct base *b, u64 table, bool *has);
 
 /* Does a file above @b->own have this cluster of the volume? */
 int base_is_foreign(struct base *b, u64 cluster, bool *foreign);

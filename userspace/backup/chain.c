@@ -6,18 +6,21 @@
 #include <stdlib.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "../lib/error.h"
 #include "../lib/file.h"
 #include "../lib/random.h"
 #include "../lib/size.h"
+#include "../lib/text.h"
 #include "chain.h"
+#include "check.h"
 
-#define FILE_NAME	"%04u.qcow2"
-#define NUMBER_MAX	999999999
 #define PART_PREFIX	".raftblk-part-"
 #define LOCK_NAME	".raftblk-lock"
+#define LOCK_SECONDS	3600U			/* --every waits for a period, but at least so long */
+#define FIRST_MONDAY	(4 * 24 * 3600)		/* of 1970 */
 
 /* ---- the directory ---- */
 
@@ -31,26 +34,33 @@ static int open_dir(struct chain *c)
 		    errno == ENOENT ? "; mount it, or make it with 'mkdir'" : "");
 }
 
-/* NFS locks only a file that is open for writing. */
-static int lock_dir(struct chain *c)
+/* Return 0 or -errno. */
+static int await_lock(const struct chain *c, u32 seconds)
 {
+	for (u32 waited = 0; flock(c->lock, LOCK_EX | LOCK_NB); waited++) {
+		if (errno != EWOULDBLOCK || waited == seconds)
+			return -errno;
+		if (!waited)
+			fprintf(stderr, "Waiting for the backup that is writing to %s.\n", c->path);
+		sleep(1);
+	}
+	/* NFS may have cached the directory before another machine added its file. */
+	statx(c->dir, ".", AT_STATX_FORCE_SYNC, STATX_MTIME, &(struct statx){ 0 });
+	return 0;
+}
+
+/* NFS locks only a file that is open for writing. */
+static int lock_dir(struct chain *c, u32 seconds)
+{
+	int err;
+
 	c->lock = openat(c->dir, LOCK_NAME, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
 	if (c->lock < 0)
 		return fail(code_of(errno), "cannot write to %s: %m", c->path);
-	if (!flock(c->lock, LOCK_EX | LOCK_NB))
-		return EXIT_OK;
-	return errno == EWOULDBLOCK ? fail(REFUSED(IN_PROGRESS), "another backup is writing to %s", c->path) :
-	       fail(EXIT_ERROR, "cannot lock %s: %m", c->path);
-}
-
-/* 0: this is not the name of a backup. */
-static u32 number_of(const char *file)
-{
-	unsigned long number = strtoul(file, NULL, 10);
-	char name[BACKING_NAME];
-
-	snprintf(name, sizeof(name), FILE_NAME, (u32)number);
-	return number <= NUMBER_MAX && !strcmp(name, file) ? number : 0;
+	err = await_lock(c, seconds);
+	if (err == -EWOULDBLOCK)
+		return fail(REFUSED(IN_PROGRESS), "another backup is writing to %s", c->path);
+	return err ? fail(EXIT_ERROR, "cannot lock %s: %s", c->path, strerror(-err)) : EXIT_OK;
 }
 
 /* Find the highest number, and remove what a backup that was killed has left. */
@@ -62,7 +72,7 @@ static int sweep(const struct chain *c, u32 *newest)
 	if (nr < 0)
 		return fail(code_of(errno), "cannot list %s: %m", c->path);
 	for (int i = 0; i < nr; i++) {
-		*newest = max(*newest, number_of(list[i]->d_name));
+		*newest = max(*newest, backup_number(list[i]->d_name));
 		if (!fnmatch(PART_PREFIX "*", list[i]->d_name, 0))
 			unlinkat(c->dir, list[i]->d_name, 0);
 		free(list[i]);
@@ -97,13 +107,25 @@ static const char *read_link(const struct chain *c, u32 number, const struct lab
 		return why;
 	if (above && memcmp(above->base_id, l->id, sizeof(l->id)))
 		return "belongs to another chain";
-	if (l->depth ? number == 1 || number_of(backing) != number - 1 : backing[0])
+	if (l->depth ? number == 1 || backup_number(backing) != number - 1 : backing[0])
 		return "was renamed, or got another backing file";
 	snprintf(sum, sizeof(sum), "%s" SUM_SUFFIX, file);
 	return faccessat(c->dir, sum, F_OK, 0) ? "has no " SUM_SUFFIX " beside it" : NULL;
 }
 
-/* A full backup would hide that the earlier ones cannot be restored, so that is an error. */
+/* The newest chain cannot be restored, so a full backup is due. */
+static int abandon(struct chain *c, const char *why)
+{
+	snprintf(c->why_full, sizeof(c->why_full), "%s", why);
+	c->newest.time = 0;
+	c->base.nr = 0;
+	return EXIT_OK;
+}
+
+/*
+ * A full backup would hide that the earlier ones cannot be restored, so that is an error, unless a
+ * check has reported it.
+ */
 static int read_chain(struct chain *c, u32 newest)
 {
 	struct base *b = &c->base;
@@ -111,6 +133,8 @@ static int read_chain(struct chain *c, u32 newest)
 
 	for (u32 i = 0; i < CHAIN_FILES; i++) {
 		snprintf(b->file[i], sizeof(b->file[i]), FILE_NAME, newest - i);
+		if (check_has_marked(c->dir, b->file[i]))
+			return abandon(c, FORMAT("a check has found %s damaged", b->file[i]));
 		why = read_link(c, newest - i, i ? &b->label[i - 1] : NULL, &b->label[i]);
 		if (why)
 			return base_refuse(b, i, why);
@@ -137,24 +161,36 @@ static void find_own(struct chain *c)
 
 static int find_base(struct chain *c, u32 newest, const char *name)
 {
-	const struct label *l = &c->base.label[0];
+	const struct label *l = c->newest.name[0] ? &c->newest : &c->base.label[0];
 	int ret = read_chain(c, newest);
 
 	if (ret)
 		return ret;
-	if (strcmp(l->name, name))
+	if (l->name[0] && strcmp(l->name, name))
 		return fail(REFUSED(EXISTS), "%s has the backups of the volume '%s'. Give each volume a "
 			    "directory of its own, or begin a new chain with --full", c->path, l->name);
 	if (c->base.nr == CHAIN_FILES) {
-		fprintf(stderr, "This backup is full, because the chain has %u files.\n", CHAIN_FILES);
+		snprintf(c->why_full, sizeof(c->why_full), "the chain has %u files", CHAIN_FILES);
 		c->base.nr = 0;
 	}
 	find_own(c);
 	return sums_below(&c->base, c->below);
 }
 
-int chain_open(struct chain *c, const char *path, const char *name, bool full, const char *notes)
+static void find_newest(struct chain *c, u32 newest, const char *name)
 {
+	struct label l;
+
+	if (!read_link(c, newest, NULL, &l))
+		c->newest = l;
+	if (strcmp(c->newest.name, name))
+		c->newest.time = 0;
+}
+
+int chain_open(struct chain *c, const struct backup_options *o, const char *name,
+	       const char *notes)
+{
+	const char *path = o->dir;
 	char unique[37];
 	u32 newest = 0;
 	u8 uuid[16];
@@ -165,12 +201,35 @@ int chain_open(struct chain *c, const char *path, const char *name, bool full, c
 	random_uuid(uuid);
 	snprintf(c->part, sizeof(c->part), PART_PREFIX "%s", format_uuid(uuid, unique));
 	snprintf(c->sum_part, sizeof(c->sum_part), PART_PREFIX "%s" SUM_SUFFIX, unique);
-	ret = open_dir(c) ?: lock_dir(c) ?: sweep(c, &newest);
+	ret = open_dir(c) ?: lock_dir(c, o->every ? max(o->every, LOCK_SECONDS) : 0) ?:
+	      sweep(c, &newest);
 	snprintf(c->file, sizeof(c->file), FILE_NAME, newest + 1);
 	note_path(c->note, notes, path);
 	c->base.path = path;
 	c->base.dir = c->dir;
-	return ret || full || !newest ? ret : find_base(c, newest, name);
+	if (ret || !newest)
+		return ret;
+	find_newest(c, newest, name);
+	ret = o->full ? EXIT_OK : find_base(c, newest, name);
+	/* Nobody is there to give --full. */
+	if (ret && o->every && fail_cause(ret) == RAFTBLK_REFUSAL_DAMAGED)
+		return abandon(c, "the chain is broken");
+	return ret;
+}
+
+static s64 period_of(time_t time, u32 every)
+{
+	struct tm tm = { 0 };
+
+	localtime_r(&time, &tm);
+	return (time + tm.tm_gmtoff - FIRST_MONDAY) / every;
+}
+
+/* With an age instead, backups would come later each day, and a clock that was ahead stop them. */
+bool chain_is_due(const struct chain *c, const char *uuid, u32 every, u64 now)
+{
+	return !every || !c->newest.time || strcmp(UUID_TEXT(c->newest.moment.uuid), uuid) ||
+	       period_of(c->newest.time, every) != period_of(now, every);
 }
 
 void chain_discard(const struct chain *c)
@@ -205,15 +264,18 @@ static int lost(const struct chain *c, const char *why)
 	return fail(EXIT_ERROR, "the new file in %s %s; was the directory removed?", c->path, why);
 }
 
-int chain_write(struct chain *c, struct frozen *from, const char *name, u64 generation)
+int chain_write(struct chain *c, struct frozen *from, const struct image_request *req)
 {
 	char sum[SINK_SUM_TEXT], backing[BACKING_NAME], text[SUMS_TEXT];
 	struct label l;
 	struct sink out;
 	const char *why;
-	int ret = create(c, c->part, &out) ?: image_write(from, name, generation, &c->base, &out) ?:
-		  sink_close_file(&out, sum);
+	int ret;
 
+	if (c->why_full[0])
+		fprintf(stderr, "This backup is full, because %s.\n", c->why_full);
+	ret = create(c, c->part, &out) ?: image_write(from, req, &c->base, &out) ?:
+	      sink_close_file(&out, sum);
 	why = ret ? NULL : read_head(c, c->part, &l, backing);
 	if (ret || why)
 		return ret ?: lost(c, why);
@@ -230,7 +292,7 @@ static int give_name(const struct chain *c, const char *part, const char *file)
 }
 
 /* The checksum comes first, so each file that has its name has one. */
-int chain_publish(const struct chain *c, u64 generation)
+int chain_publish(struct chain *c, u64 generation)
 {
 	char backing[BACKING_NAME], sum[CHAIN_PART];
 	struct label l;
@@ -242,11 +304,17 @@ int chain_publish(const struct chain *c, u64 generation)
 	if (!faccessat(c->dir, c->file, F_OK, 0))
 		return fail(REFUSED(IN_PROGRESS), "another backup has written %s/%s meanwhile", c->path, c->file);
 	snprintf(sum, sizeof(sum), "%s" SUM_SUFFIX, c->file);
+	if (!faccessat(c->dir, sum, F_OK, 0))
+		fprintf(stderr, "An earlier %s was lost or never finished; this one takes its name.\n", c->file);
 	ret = give_name(c, c->sum_part, sum) ?: give_name(c, c->part, c->file);
 	if (ret)
 		return ret;
-	note_write(c->note, l.id, generation);
-	printf("%s/%s: %s, %s%s, %s\n", c->path, c->file, l.name,
-	       l.depth ? "changes since " : "full", backing, SIZE_TEXT(l.file_bytes));
+	c->newest = l;
+	/* Any other file does not equal this copy, so it counts as that of another member. */
+	if (!l.snapshot[0] && !l.lost_sectors)
+		note_write(c->note, l.id, generation);
+	printf("%s/%s: %s%s%s, %s%s, %s%s\n", c->path, c->file, l.name, l.snapshot[0] ? "@" : "",
+	       l.snapshot, l.depth ? "changes since " : "full", backing, SIZE_TEXT(l.file_bytes),
+	       l.lost_sectors ? ", without its lost blocks" : "");
 	return EXIT_OK;
 }

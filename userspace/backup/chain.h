@@ -8,6 +8,7 @@
 
 #include "image.h"
 #include "note.h"
+#include "options.h"
 #include "sums.h"
 
 #define CHAIN_PART	64
@@ -16,7 +17,9 @@
  * struct chain - a directory that is locked for the next backup
  * @dir, @lock: file descriptors
  * @note: the path of this machine's note about the directory
- * @base: what that backup may build on
+ * @newest: the label of its newest file, or zeros.  Its time is 0 if the file does not count
+ * @base: what the next backup may build on
+ * @why_full: "", or why it must not build on the newest chain
  * @below: the lines of its checksum file that name @base
  * @file: its name
  * @part, @sum_part: its name, and that of its checksum, until it is whole
@@ -26,7 +29,9 @@ struct chain {
 	int dir;
 	int lock;
 	char note[NOTE_PATH];
+	struct label newest;
 	struct base base;
+	char why_full[80];
 	char below[SUMS_TEXT];
 	char file[BACKING_NAME];
 	char part[CHAIN_PART];
@@ -34,22 +39,26 @@ struct chain {
 };
 
 /*
- * Lock the directory.  Unless the backup of the volume @name is to be @full, check the newest
- * chain.  @notes: the folder for notes.  Call chain_close() in any case.
+ * Lock the directory; with @o->every, wait for the lock.  Unless the backup of the volume @name is
+ * to be full, check the newest chain.  @notes: the folder for notes.  Always call chain_close().
  */
-int chain_open(struct chain *c, const char *path, const char *name, bool full, const char *notes);
+int chain_open(struct chain *c, const struct backup_options *o, const char *name,
+	       const char *notes);
 
 /*
- * Write the next file and its checksums.  They do not get their names yet.  @generation: of the
- * member, after the snapshot was made
+ * Is the newest file of another volume than @uuid, or of another period than @now?  A period has
+ * @every seconds of local time.
  */
-int chain_write(struct chain *c, struct frozen *from, const char *name, u64 generation);
+bool chain_is_due(const struct chain *c, const char *uuid, u32 every, u64 now);
+
+/* Write the next file and its checksums.  They do not get their names yet. */
+int chain_write(struct chain *c, struct frozen *from, const struct image_request *req);
 
 /*
  * Give them their names, and print a line about the backup.  @generation: of the member, before the
  * snapshot was made
  */
-int chain_publish(const struct chain *c, u64 generation);
+int chain_publish(struct chain *c, u64 generation);
 
 /* Remove what has not got its name.  A signal handler may call this. */
 void chain_discard(const struct chain *c);

@@ -37,11 +37,13 @@ void frozen_close(struct frozen *f)
 	find_release(&f->find);
 }
 
-const char *frozen_flaw(const struct frozen *f)
+const char *frozen_flaw(const struct frozen *f, bool force)
 {
+	const char *flaw = rules_flaw(&f->find.ckpt, f->find.last, f->find.proof);
+
 	if (find_is_damaged(&f->find))
 		return "has damaged metadata";
-	return rules_flaw(&f->find.ckpt, f->find.last, f->find.proof);
+	return force && flaw == rules_lost_blocks ? NULL : flaw;
 }
 
 bool frozen_is_intact(const char *path)

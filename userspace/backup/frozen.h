@@ -28,8 +28,11 @@ static inline struct raftblk_point frozen_end(const struct frozen *f)
 	return (struct raftblk_point){ .index = f->find.last, .term = f->find.term };
 }
 
-/* NULL if it has the whole volume as of that entry.  Otherwise words that follow "the copy". */
-const char *frozen_flaw(const struct frozen *f);
+/*
+ * NULL if it has the whole volume as of that entry.  Otherwise words that follow "the copy".
+ * @force: lost blocks do not count
+ */
+const char *frozen_flaw(const struct frozen *f, bool force);
 
 /*
  * Can it still be read?  A thick snapshot that overflows fails all later reads.  But a read that

@@ -6,12 +6,25 @@
 #include "base.h"
 #include "frozen.h"
 
+/**
+ * struct image_request - what the frozen copy itself does not say
+ * @name, @snapshot, @time: see struct label
+ * @generation: of the member, after the frozen copy was made; 0: not known
+ * @force: store lost blocks as zeros, and list them
+ */
+struct image_request {
+	const char *name;
+	const char *snapshot;
+	u64 time;
+	u64 generation;
+	bool force;
+};
+
 /*
  * Write the changes since @base.  If that is not possible, say why, and write everything.
- * @name: of the volume.  @generation: of the member, after the snapshot was made.
  * Return EXIT_OK or an exit code; after an error, the end mark is missing.
  */
-int image_write(struct frozen *from, const char *name, u64 generation, struct base *base,
+int image_write(struct frozen *from, const struct image_request *req, struct base *base,
 		struct sink *out);
 
 #endif /* RAFTBLK_TOOL_BACKUP_IMAGE_H */

@@ -22,12 +22,13 @@ struct job {
 	struct backup_snapshot snapshot;
 };
 
-static int interrupted(void)
+static int interrupted(enum step step)
 {
 	/* The worker may have left a progress bar. */
 	if (on_terminal(STDERR_FILENO))
 		fputs("\r\033[K", stderr);
-	return fail(EXIT_ERROR, "interrupted; no backup was made");
+	return fail(EXIT_ERROR, "interrupted; %s",
+		    step == STEP_PRUNE ? "the backup was made, but old ones are left" : "no backup was made");
 }
 
 /* STEP_PUBLISH is too late for signals: the file may have its name already. */
@@ -38,7 +39,7 @@ static int take_step(struct job *j, enum step step)
 	worker_begin(&j->worker, step, "");
 	while (!worker_poll(&j->worker, &ret))
 		if (step != STEP_PUBLISH && signals_are_pending())
-			return interrupted();
+			return interrupted(step);
 	return ret;
 }
 
@@ -70,11 +71,13 @@ static bool copy(struct job *j, int *ret, unsigned int *percent)
 /* A good backup is kept even if its snapshot cannot be removed. */
 static int attempt(struct job *j)
 {
-	int ret = source_check(j->source), removed;
+	const struct backup_options *o = j->worker.options;
+	int ret = source_is_snapshot(j->source) ? EXIT_OK : source_check(j->source, o->force);
 	unsigned int percent;
+	int removed;
 	bool ended;
 
-	ret = ret ?: signals_are_pending() ? interrupted() : snapshot_make(&j->snapshot);
+	ret = ret ?: signals_are_pending() ? interrupted(STEP_COPY) : snapshot_make(&j->snapshot);
 	if (ret)
 		return ret;
 	ended = copy(j, &ret, &percent);
@@ -82,7 +85,7 @@ static int attempt(struct job *j)
 		snapshot_explain(&j->snapshot);
 	removed = snapshot_remove(&j->snapshot);
 	if (!ended)
-		ret = snapshot_refuse_pool(&j->snapshot, percent) ?: interrupted();
+		ret = snapshot_refuse_pool(&j->snapshot, percent) ?: interrupted(STEP_COPY);
 	ret = ret ?: take_step(j, STEP_PUBLISH);
 	return removed ?: ret;
 }
@@ -101,11 +104,11 @@ static int run(struct job *j)
 		    j->source->name, j->source->name);
 }
 
-int job_run(struct source *source, const char *dir, bool full)
+int job_run(struct source *source, const struct backup_options *options)
 {
 	struct job j = {
 		.source = source,
-		.worker = { .source = source, .dir = dir, .full = full },
+		.worker = { .source = source, .options = options },
 	};
 	int ret;
 
@@ -116,6 +119,8 @@ int job_run(struct source *source, const char *dir, bool full)
 	if (ret)
 		return ret;
 	ret = take_step(&j, STEP_OPEN) ?: run(&j);
+	if (!ret && options->keep)
+		ret = take_step(&j, STEP_PRUNE);
 	worker_stop(&j.worker);
-	return ret;
+	return ret == EXIT_NOT_DUE ? EXIT_OK : ret;
 }

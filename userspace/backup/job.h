@@ -3,12 +3,10 @@
 #ifndef RAFTBLK_TOOL_BACKUP_JOB_H
 #define RAFTBLK_TOOL_BACKUP_JOB_H
 
+#include "options.h"
 #include "source.h"
 
-/*
- * Write the next file in the directory @dir, or to the standard output if that is NULL.  @full:
- * begin a new chain.  Return EXIT_OK or an exit code.
- */
-int job_run(struct source *source, const char *dir, bool full);
+/* Return EXIT_OK or an exit code. */
+int job_run(struct source *source, const struct backup_options *options);
 
 #endif /* RAFTBLK_TOOL_BACKUP_JOB_H */

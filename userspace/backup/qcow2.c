@@ -97,31 +97,24 @@ static union {
 
 /* ---- the layout ---- */
 
-static u64 l1_entries(const struct qcow2 *q)
+u64 qcow2_count_stored(const struct qcow2 *q)
 {
-	return DIV_ROUND_UP(qcow2_clusters(q), ENTRIES);
-}
+	u64 nr = 0;
 
-static bool has_l2(const struct qcow2 *q, u64 table)
-{
-	u64 end = min((table + 1) * ENTRIES, qcow2_clusters(q));
-
-	for (u64 i = table * ENTRIES; i < end; i++)
-		if (q->cluster[i] != CLUSTER_ABSENT)
-			return true;
-	return false;
+	for (u64 table = 0; table < qcow2_tables(q); table++)
+		for (u32 i = 0; q->table[table] && i < ENTRIES; i++)
+			nr += q->table[table][i] == CLUSTER_STORED;
+	return nr;
 }
 
 static struct layout lay_out(const struct qcow2 *q)
 {
 	struct layout at = { .l1 = L1_CLUSTER, .clusters = 1 };
-	u64 tables = 0, stored = 0, blocks;
+	u64 tables = 0, stored = qcow2_count_stored(q), blocks;
 
-	for (u64 i = 0; i < l1_entries(q); i++)
-		tables += has_l2(q, i);
-	for (u64 i = 0; i < qcow2_clusters(q); i++)
-		stored += q->cluster[i] == CLUSTER_STORED;
-	at.refcount_table = at.l1 + DIV_ROUND_UP(l1_entries(q), ENTRIES);
+	for (u64 i = 0; i < qcow2_tables(q); i++)
+		tables += !!q->table[i];
+	at.refcount_table = at.l1 + DIV_ROUND_UP(qcow2_tables(q), ENTRIES);
 	/* The blocks of reference counts count themselves, too. */
 	do {
 		blocks = DIV_ROUND_UP(at.clusters, REFCOUNTS);
@@ -198,7 +191,7 @@ static int write_header(const struct qcow2 *q, const struct layout *at, struct s
 		.backing_length = htobe32(strlen(q->backing)),
 		.cluster_bits = htobe32(CLUSTER_BITS),
 		.size = htobe64(q->label.moment.sectors * 512),
-		.l1_entries = htobe32(l1_entries(q)),
+		.l1_entries = htobe32(qcow2_tables(q)),
 		.l1_offset = offset_of(at->l1, 0),
 		.refcount_table_offset = offset_of(at->refcount_table, 0),
 		.refcount_table_clusters = htobe32(at->refcounts - at->refcount_table),
@@ -214,11 +207,11 @@ static int write_header(const struct qcow2 *q, const struct layout *at, struct s
 
 static int write_l1(const struct qcow2 *q, const struct layout *at, struct sink *out)
 {
-	u64 nr = l1_entries(q), next = at->l2;
+	u64 nr = qcow2_tables(q), next = at->l2;
 	int ret = EXIT_OK;
 
 	for (u64 i = 0; i < nr && !ret; i++)
-		ret = put_entry(out, i, nr, has_l2(q, i) ? offset_of(next++, ENTRY_USED_ONCE) : 0);
+		ret = put_entry(out, i, nr, q->table[i] ? offset_of(next++, ENTRY_USED_ONCE) : 0);
 	return ret;
 }
 
@@ -241,10 +234,9 @@ static int write_refcounts(const struct layout *at, struct sink *out)
 /* @next: the cluster of the file that the next stored one gets */
 static int write_l2(const struct qcow2 *q, u64 table, u64 *next, struct sink *out)
 {
-	const u8 *cluster = q->cluster + table * ENTRIES;
-	u64 nr = min_t(u64, ENTRIES, qcow2_clusters(q) - table * ENTRIES);
+	const u8 *cluster = q->table[table];
 
-	for (u64 i = 0; i < nr; i++) {
+	for (u32 i = 0; i < ENTRIES; i++) {
 		if (cluster[i] == CLUSTER_STORED)
 			buf.entry[i] = offset_of((*next)++, ENTRY_USED_ONCE);
 		else if (cluster[i] == CLUSTER_ZEROS)
@@ -261,8 +253,8 @@ int qcow2_write_head(struct qcow2 *q, struct sink *out)
 
 	q->label.file_bytes = at.clusters << CLUSTER_BITS;
 	ret = write_header(q, &at, out) ?: write_l1(q, &at, out) ?: write_refcounts(&at, out);
-	for (u64 i = 0; i < l1_entries(q) && !ret; i++)
-		if (has_l2(q, i))
+	for (u64 i = 0; i < qcow2_tables(q) && !ret; i++)
+		if (q->table[i])
 			ret = write_l2(q, i, &next, out);
 	return ret;
 }

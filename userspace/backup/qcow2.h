@@ -30,18 +30,25 @@ static inline bool cluster_is_zeros(const u8 *cluster)
 /**
  * struct qcow2 - a file that is to be written
  * @backing: the name of the backing file, or ""
- * @cluster: an enum cluster for each one of the volume
+ * @table: for each table, an enum cluster for each of its clusters; NULL: all are absent
  */
 struct qcow2 {
 	struct label label;
 	const char *backing;
-	u8 *cluster;
+	u8 **table;
 };
 
 static inline u64 qcow2_clusters(const struct qcow2 *q)
 {
 	return DIV_ROUND_UP(q->label.moment.sectors, CLUSTER_SECTORS);
 }
+
+static inline u64 qcow2_tables(const struct qcow2 *q)
+{
+	return DIV_ROUND_UP(qcow2_clusters(q), TABLE_CLUSTERS);
+}
+
+u64 qcow2_count_stored(const struct qcow2 *q);
 
 /* These return EXIT_OK or an exit code.  The first one sets @q->label.file_bytes. */
 int qcow2_write_head(struct qcow2 *q, struct sink *out);

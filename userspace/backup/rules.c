@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 #include "rules.h"
 
+const char rules_lost_blocks[] = "has lost blocks";
+
 bool rules_has_stored(const struct standing *now, u64 read_index)
 {
 	return min(now->commit, now->durable) >= read_index;
@@ -15,7 +17,7 @@ const char *rules_flaw(const struct raftblk_ckpt *ckpt, u64 last, struct raftblk
 		return "is still joining";
 	if (proof.index)
 		return "has lost entries of its log";
-	return ckpt->lost.nr ? "has lost blocks" : NULL;
+	return ckpt->lost.nr ? rules_lost_blocks : NULL;
 }
 
 /*
@@ -41,7 +43,7 @@ const char *rules_why_full(const struct moment *base, const struct moment *now)
 		return "the volume was rescued, rolled back or created again since the last backup";
 	if (base->end.index > now->end.index || base->end.term > now->end.term ||
 	    base->sectors > now->sectors)
-		return "the last backup is newer than this machine's copy";
+		return "the last backup is newer than this data";
 	return NULL;
 }
 

@@ -23,6 +23,9 @@ struct standing {
 /* May the snapshot be taken?  @read_index: the leader's commit index after the command began */
 bool rules_has_stored(const struct standing *now, u64 read_index);
 
+/* The only flaw that --force accepts.  rules_flaw() returns it only if there is no other. */
+extern const char rules_lost_blocks[];
+
 /* Why is a disk no image of the volume?  NULL: it is.  @last, @proof: what recovery has found */
 const char *rules_flaw(const struct raftblk_ckpt *ckpt, u64 last, struct raftblk_point proof);
 

@@ -1,66 +1,42 @@
 // SPDX-License-Identifier: GPL-2.0
-#include <fcntl.h>
 #include <stdio.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "../disk/scan.h"
 #include "../lib/error.h"
 #include "../lib/size.h"
-#include "../lib/text.h"
 #include "frozen.h"
+#include "leftover.h"
 #include "snapshot.h"
-
-#define LOCK_PATH	"/run/%s.lock"
-
-/* Return a file descriptor, or -1 with errno. */
-static int lock_name(const char *name)
-{
-	int fd = open(FORMAT(LOCK_PATH, name), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-
-	if (fd < 0 || !flock(fd, LOCK_EX | LOCK_NB))
-		return fd;
-	close(fd);
-	errno = EWOULDBLOCK;
-	return -1;
-}
 
 static int lock(struct backup_snapshot *s)
 {
-	s->lock = lock_name(s->name);
+	s->lock = leftover_lock(s->name);
 	if (s->lock >= 0)
 		return EXIT_OK;
-	if (errno == EWOULDBLOCK)
+	if (s->lock == -EWOULDBLOCK)
 		return fail(REFUSED(IN_PROGRESS), "another backup of %s runs on this machine", s->source->name);
-	return fail(code_of(errno), "cannot write to /run: %m%s", geteuid() ? "; run this as root" : "");
+	return fail(code_of(-s->lock), "cannot lock a file in /run: %s%s", strerror(-s->lock),
+		    geteuid() ? "; run this as root" : "");
 }
 
 /* Those of other volumes go as well, because a deleted volume has no next backup. */
-static int remove_left_over(const struct backup_snapshot *s, const struct lv *lv, bool *removed)
-{
-	bool own = !strcmp(lv_name(lv), s->name);
-	int ret, fd = own ? dup(s->lock) : lock_name(lv_name(lv));
-
-	if (fd < 0)
-		return EXIT_OK;
-	fprintf(stderr, "Removing the snapshot %s, which an earlier backup has left.\n",
-		lv_full_name(lv));
-	ret = lv_remove(LVS(lv));
-	close(fd);
-	*removed = true;
-	return own ? ret : EXIT_OK;
-}
-
 static int sweep(const struct backup_snapshot *s, struct lvm_listing *l)
 {
-	bool removed = false;
+	bool found = false;
 	int ret = lvm_list(l, &s->lv.vg);
 
-	for_each_lv(lv, l)
-		if (!ret && lv->kind == LV_BACKUP)
-			ret = remove_left_over(s, lv, &removed);
-	return ret || !removed ? ret : lvm_list(l, &s->lv.vg);
+	for_each_lv(lv, l) {
+		if (ret || lv->kind != LV_BACKUP)
+			continue;
+		found = true;
+		if (!strcmp(lv_name(lv), s->name))
+			ret = leftover_remove_locked(lv);
+		else
+			leftover_remove(lv);
+	}
+	return ret || !found ? ret : lvm_list(l, &s->lv.vg);
 }
 
 static int refuse_disk(const struct source *source)
@@ -87,6 +63,8 @@ static int take_origin(struct backup_snapshot *s, const struct lv *origin)
 
 static int find_origin(struct backup_snapshot *s, const struct lvm_listing *l)
 {
+	if (source_is_snapshot(s->source))
+		return take_origin(s, &s->source->snapshot.lv);
 	for_each_lv(lv, l)
 		if (lv->active && lv->rdev == s->source->rdev)
 			return take_origin(s, lv);
@@ -114,10 +92,12 @@ int snapshot_make(const struct backup_snapshot *s)
 {
 	int ret = lv_snapshot(&s->lv, &s->origin);
 
-	if (ret) {
+	if (ret)
 		lv_refresh(&s->origin);
+	else if (source_is_snapshot(s->source))	/* that has no device to ask before */
+		ret = snapshot_refuse_pool(s, snapshot_pool_too_full(s));
+	if (ret)
 		snapshot_remove(s);
-	}
 	return ret;
 }
 

@@ -14,7 +14,7 @@
 /**
  * struct backup_snapshot - the snapshot for a backup of @source
  * @lock: held while it may exist.  A snapshot whose lock is free was left over
- * @origin: the member's disk
+ * @origin: the member's disk, or a snapshot of the pool.  That one may be deleted meanwhile
  * @lv: the snapshot.  Its size is how much old data it can hold; 0: it is thin
  */
 struct backup_snapshot {

@@ -34,11 +34,28 @@ static int get(const struct source *s, struct nl_volume **vol)
 
 static int get_again(const struct source *s, struct nl_volume **vol)
 {
-	int ret = get(s, vol);
+	const struct target *t = s->target;
+	int ret = EXIT_OK;
 
-	if (!ret && (member_is_client(*vol) || strcmp((*vol)->uuid, s->uuid)))
-		return fail(EXIT_ERROR, "this machine's copy of %s was replaced meanwhile", s->name);
+	if (t->pool_name[0])
+		*vol = pooled_find(s->nl, t->pool_name, t->name, true);
+	else
+		ret = nl_show(s->nl, s->name, vol);
+	if (!ret && (!*vol || member_is_client(*vol) || strcmp((*vol)->uuid, s->uuid)))
+		return fail(REFUSED(NOT_UP), "this machine's copy of %s has gone or was replaced meanwhile; "
+			    ELSEWHERE, s->name);
 	return ret;
+}
+
+bool source_is_elsewhere(const struct target *t)
+{
+	struct nl_volume *pooled __put = pooled_find(t->nl, t->pool_name, t->name, true);
+
+	if (t->kind == TARGET_POOLED)
+		return !pooled || member_is_client(pooled);
+	return t->kind == TARGET_PLAIN &&
+	       (member_is_client(t->vol) ||
+		member_has_flag(member_self(t->vol), RAFTBLK_MEMBER_WITNESS));
 }
 
 static int check_kind(const struct source *s, struct nl_volume *vol)
@@ -83,11 +100,12 @@ int source_find(struct source *s, const struct target *t)
 int source_refuse(const struct source *s, const char *flaw)
 {
 	return fail(EXIT_ERROR, "this machine's copy of %s %s. Use another member, or see 'raftblk "
-		    "status %s'", s->name, flaw, s->name);
+		    "status %s'%s", s->name, flaw, s->name, flaw != rules_lost_blocks ? "" :
+		    ". If no member has them, --force backs up the rest");
 }
 
 /* A backup of old data would look like a good one, night after night. */
-static const char *flaw_of(struct nl_volume *vol)
+static const char *flaw_of(struct nl_volume *vol, bool force)
 {
 	u64 troubles = or_zero(member_self(vol), troubles), ms;
 
@@ -97,8 +115,8 @@ static const char *flaw_of(struct nl_volume *vol)
 		return "is on a disk that does not answer";
 	if (vol->has.catchup || vol->behind)
 		return "is catching up";
-	if (vol->lost_blocks)
-		return "has lost blocks";
+	if (vol->lost_blocks && !force)
+		return rules_lost_blocks;
 	if (troubles & (RAFTBLK_TROUBLE_LATE | RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_DEAF))
 		return "lags, so its data is old";
 	return vol->quorum ? NULL : "is cut off from the majority, so its data may be old";
@@ -113,7 +131,7 @@ static struct standing standing_of(const struct nl_volume *vol)
 }
 
 /* This waits for an election to end. */
-static int check_flaws(struct source *s)
+static int check_flaws(struct source *s, bool force)
 {
 	for (u64 until = now_ms() + LEADER_MS;; usleep(POLL_US)) {
 		struct nl_volume *vol __put = NULL;
@@ -123,7 +141,8 @@ static int check_flaws(struct source *s)
 			return ret;
 		s->before = standing_of(vol);
 		if (vol->quorum || vol->fault || now_ms() >= until)
-			return flaw_of(vol) ? source_refuse(s, flaw_of(vol)) : EXIT_OK;
+			return !flaw_of(vol, force) ? EXIT_OK :
+			       source_refuse(s, flaw_of(vol, force));
 	}
 }
 
@@ -141,16 +160,16 @@ static int get_read_index(const struct source *s, u64 *index)
 	return EXIT_OK;
 }
 
-int source_check(struct source *s)
+int source_check(struct source *s, bool force)
 {
 	u64 index = 0;
-	int ret = check_flaws(s) ?: get_read_index(s, &index) ?: check_flaws(s);
+	int ret = check_flaws(s, force) ?: get_read_index(s, &index) ?: check_flaws(s, force);
 
 	for (u64 until = now_ms() + COMMIT_MS; !ret && !rules_has_stored(&s->before, index);) {
 		if (now_ms() >= until)
 			return source_refuse(s, "has not received the last writes");
 		usleep(POLL_US);
-		ret = check_flaws(s);
+		ret = check_flaws(s, force);
 	}
 	return ret;
 }

@@ -6,12 +6,15 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
 #include "chain.h"
+#include "prune.h"
+#include "stamp.h"
 #include "worker.h"
 
 #define POLL_MS		200
@@ -28,15 +31,40 @@ struct request {
 
 static struct chain chain;
 
-static int judge(struct source *source, const struct frozen *f)
+static int open_chain(const struct worker *w)
+{
+	const struct backup_options *o = w->options;
+	int ret = chain_open(&chain, o, w->source->name, NOTE_FOLDER);
+
+	if (ret || chain_is_due(&chain, w->source->uuid, o->every, time(NULL)))
+		return ret;
+	stamp_backup(&chain.newest);
+	printf("%s: no backup is due; the last one is of %s\n", o->dir,
+	       TIME_TEXT(chain.newest.time * 1000000000));
+	return EXIT_NOT_DUE;
+}
+
+/* The pool knows that the snapshot's last entry is committed, so no member has to be asked. */
+static int judge_snapshot(const struct source *s, const struct frozen *f)
+{
+	if (!strcmp(UUID_TEXT(f->find.super.uuid), s->uuid) &&
+	    find_ends_at(&f->find, s->snapshot.end))
+		return EXIT_OK;
+	return fail(REFUSED(DAMAGED), "%s@%s is damaged on this machine; 'raftblk snapshot list %s' shows "
+		    "which others have it", s->name, s->snapshot.name, s->name);
+}
+
+static int judge(struct source *source, const struct frozen *f, bool force)
 {
 	enum ruling ruling;
 	int ret;
 
+	if (source_is_snapshot(source))
+		return judge_snapshot(source, f);
 	if (strcmp(UUID_TEXT(f->find.super.uuid), source->uuid))
 		return source_refuse(source, "has a disk with the superblock of another volume");
-	if (frozen_flaw(f))
-		return source_refuse(source, frozen_flaw(f));
+	if (frozen_flaw(f, force))
+		return source_refuse(source, frozen_flaw(f, force));
 	ret = source_judge(source, frozen_end(f), &ruling);
 	if (ret || ruling == RULING_COUNTS)
 		return ret;
@@ -48,17 +76,34 @@ static int write_out(const struct worker *w, struct frozen *f)
 {
 	struct sink out = { .fd = STDOUT_FILENO, .name = "the standard output" };
 	const struct source *s = w->source;
+	const struct image_request req = {
+		.name = s->name,
+		.snapshot = s->snapshot.name,
+		.time = source_is_snapshot(s) ? s->snapshot.time : (u64)time(NULL),
+		.generation = s->after.generation,
+		.force = w->options->force,
+	};
 
-	return w->dir ? chain_write(&chain, f, s->name, s->after.generation) :
-	       image_write(f, s->name, 0, &chain.base, &out);
+	return w->options->dir ? chain_write(&chain, f, &req) :
+	       image_write(f, &req, &chain.base, &out);
 }
 
 static int copy(const struct worker *w, const char *snapshot)
 {
 	static struct frozen f;
-	int ret = frozen_open(&f, snapshot) ?: judge(w->source, &f) ?: write_out(w, &f);
+	int ret = frozen_open(&f, snapshot) ?: judge(w->source, &f, w->options->force) ?:
+		  write_out(w, &f);
 
 	frozen_close(&f);
+	return ret;
+}
+
+static int publish(u64 generation)
+{
+	int ret = chain_publish(&chain, generation);
+
+	if (!ret)
+		stamp_backup(&chain.newest);
 	return ret;
 }
 
@@ -67,11 +112,13 @@ static int take_step(const struct worker *w, const struct request *r)
 	w->source->before = r->before;
 	if (r->step == STEP_COPY)
 		return copy(w, r->snapshot);
-	if (!w->dir)
+	if (!w->options->dir)
 		return EXIT_OK;
 	if (r->step == STEP_OPEN)
-		return chain_open(&chain, w->dir, w->source->name, w->full, NOTE_FOLDER);
-	return chain_publish(&chain, r->before.generation);
+		return open_chain(w);
+	if (r->step == STEP_PUBLISH)
+		return publish(r->before.generation);
+	return prune_chains(chain.path, chain.file, w->options->keep);
 }
 
 static void on_stop(int signal __attribute__((unused)))
@@ -82,6 +129,7 @@ static void on_stop(int signal __attribute__((unused)))
 
 static void serve(const struct worker *w, int socket)
 {
+	enum step last = w->options->keep ? STEP_PRUNE : STEP_PUBLISH;
 	struct request r;
 	sigset_t stop;
 
@@ -95,7 +143,7 @@ static void serve(const struct worker *w, int socket)
 
 		fflush(stdout);
 		/* The next command may come at once, and needs the lock. */
-		if (r.step == STEP_PUBLISH || (ret && ret != EXIT_AGAIN))
+		if (r.step == last || (ret && ret != EXIT_AGAIN))
 			chain_close(&chain);
 		send(socket, &ret, sizeof(ret), MSG_NOSIGNAL);
 	}

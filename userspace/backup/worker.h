@@ -6,21 +6,23 @@
 #ifndef RAFTBLK_TOOL_BACKUP_WORKER_H
 #define RAFTBLK_TOOL_BACKUP_WORKER_H
 
+#include "options.h"
 #include "snapshot.h"
 
 #define EXIT_AGAIN	100	/* of STEP_COPY: nothing was written, and a new snapshot may do */
+#define EXIT_NOT_DUE	101	/* of STEP_OPEN: this period has its backup */
 
 enum step {
 	STEP_OPEN,		/* lock the directory, and check its chain */
 	STEP_COPY,		/* judge the snapshot, and write the file */
 	STEP_PUBLISH,		/* give the file its name */
+	STEP_PRUNE,		/* for --keep: delete old chains */
 };
 
-/* The caller sets the fields up to @full; see job_run(). */
+/* The caller sets the fields up to @options. */
 struct worker {
 	struct source *source;
-	const char *dir;
-	bool full;
+	const struct backup_options *options;
 
 	pid_t pid;
 	int socket;

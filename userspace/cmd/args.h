@@ -72,6 +72,7 @@ enum opt_id {
 	OPT_KEEP,
 	OPT_UNDRAIN,
 	OPT_FULL,
+	OPT_EVERY,
 	OPT_ON,
 	OPT_TO,
 	OPT_MAX

@@ -1,29 +1,109 @@
 // SPDX-License-Identifier: GPL-2.0
 /* backup: write a volume that is in use to a qcow2 file. */
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "../backup/job.h"
+#include "../backup/stamp.h"
+#include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/text.h"
 #include "../lvm/lvm.h"
-#include "args.h"
+#include "../pool/admin.h"
+#include "parse.h"
 #include "verbs.h"
+
+#define KEEP_MAX	100000
+
+static int parse_every(const char *text, u32 *seconds)
+{
+	u32 ms;
+
+	if (!duration_has_unit(text) || parse_duration(text, &ms) || ms < 1000)
+		return fail(EXIT_USAGE, "--every takes a time from 1s to 7w, such as 6h or 1d, not '%s'", text);
+	*seconds = ms / 1000;
+	return EXIT_OK;
+}
+
+static int parse_options(const struct args *a, struct backup_options *o)
+{
+	const char *keep = a->opt[OPT_KEEP], *every = a->opt[OPT_EVERY];
+
+	*o = (struct backup_options){
+		.dir = strcmp(a->pos[1], "-") ? a->pos[1] : NULL,
+		.full = a->opt[OPT_FULL],
+		.force = a->opt[OPT_FORCE],
+		.keep = keep ? args_count("--keep", keep, KEEP_MAX) : 0,
+	};
+	if (keep && !o->keep)
+		return EXIT_USAGE;
+	if (!o->dir && (keep || every))
+		return fail(EXIT_USAGE, "--%s needs a directory", keep ? "keep" : "every");
+	if (!o->dir && isatty(STDOUT_FILENO))
+		return fail(EXIT_USAGE, "the standard output is a terminal; send it to a file or a pipe, or "
+			    "name a directory");
+	return every ? parse_every(every, &o->every) : EXIT_OK;
+}
+
+static int back_up_snapshot(struct target *t, const struct backup_options *o)
+{
+	char pool[RAFTBLK_NAME_LEN];
+	struct pool_snapshot snap;
+	struct source source;
+
+	if (o->every)
+		return fail(EXIT_USAGE, "--every is for a volume, because a snapshot does not change");
+	if (parse_snapshot(t->typed, pool, &snap))
+		return EXIT_ERROR;
+	return target_connect(t, false) ?: pool_open(t->pool, t->nl, pool) ?:
+	       snapshot_find(t->pool, &snap) ?: snapshot_find_source(t->pool, &snap, &source) ?:
+	       job_run(&source, o);
+}
+
+/* The timer may run on all machines.  But a wrong name must not pass on all of them. */
+static int leave_to_others(struct target *t, const char *name)
+{
+	struct pool_volume v;
+	int ret = t->kind != TARGET_POOLED ? EXIT_OK :
+		  target_open_pool(t) ?: pool_find_volume(t->pool, t->name, &v);
+
+	if (!ret)
+		printf("This machine has no copy of %s, so it leaves the backup to those that have one.\n",
+		       name);
+	return ret;
+}
+
+static int back_up_volume(struct target *t, const struct backup_options *o)
+{
+	const char *name = t->kind == TARGET_POOLED ? FORMAT("%s/%s", t->pool_name, t->name) :
+			   t->vol ? t->vol->name : NULL;
+	int ret = target_connect(t, false) ?: name ? pooled_check_name(name, EXIT_ERROR) : EXIT_OK;
+	struct source source;
+
+	if (!ret && o->every && name) {
+		/* This comes first, so that the alert fires if no backup ever succeeds. */
+		stamp_expect(name, o->every);
+		if (source_is_elsewhere(t))
+			return leave_to_others(t, name);
+	}
+	return ret ?: source_find(&source, t) ?: job_run(&source, o);
+}
 
 static int run_backup(struct target *t, const struct args *a)
 {
-	bool piped = !strcmp(a->pos[1], "-");
-	struct source source;
+	bool of_snapshot = !t->vol && strchr(t->typed, '@');
+	struct backup_options o;
 
-	if (piped && isatty(STDOUT_FILENO))
-		return fail(EXIT_USAGE, "the standard output is a terminal; send it to a file or a pipe, or "
-			    "name a directory");
 	lvm_keep_no_archive();
-	return target_connect(t, false) ?: source_find(&source, t) ?:
-	       job_run(&source, piped ? NULL : a->pos[1], a->opt[OPT_FULL]);
+	return parse_options(a, &o) ?: (of_snapshot ? back_up_snapshot : back_up_volume)(t, &o);
 }
 
 static const struct opt backup_opts[] = {
 	{ OPT_FULL, "full", NULL, "begin a new chain, with a file that needs no other", FOR_ALL },
+	{ OPT_KEEP, "keep", "N", "then delete the chains that the newest N backups do not need", FOR_ALL },
+	{ OPT_EVERY, "every", "TIME", "do nothing if this period, such as 1d, has its backup", FOR_ALL },
+	{ OPT_FORCE, "force", NULL, "store lost blocks as zeros, and list them", FOR_ALL },
 	OPT_END
 };
 
@@ -45,6 +125,14 @@ const struct verb backup_verb = {
 	"\n"
 	"A member's first backup after it was started, repaired or caught up compares the whole\n"
 	"volume with the chain. Later ones read only what has changed.\n"
+	"\n"
+	"NAME may be POOL/NAME@SNAP, on a machine that has this snapshot. It continues the\n"
+	"volume's chain, unless it is older than the last backup.\n"
+	"\n"
+	"With --every, all machines that share DIR may run the command, and one of them makes\n"
+	"the backup. Days begin at midnight. This timer keeps 30 backups in /backup/NAME:\n"
+	"\n"
+	"    systemctl enable --now raftblk-backup@$(systemd-escape NAME).timer\n"
 	"\n"
 	"A restore needs no raftblk. It has succeeded only if all of this gives 0:\n"
 	"\n"

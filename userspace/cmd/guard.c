@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* guard: warn if a shutdown or the next boot would stop a volume. */
+/* guard: warn if a shutdown or the next boot would stop a volume; clean up after backups. */
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,6 +10,7 @@
 #include <systemd/sd-journal.h>
 #include <unistd.h>
 
+#include "../backup/leftover.h"
 #include "../lib/error.h"
 #include "../lib/kernels.h"
 #include "../lib/text.h"
@@ -121,6 +122,7 @@ static int guard_look(const struct args *a, struct nl_volume *volumes)
 
 static int run_guard(struct target *t, const struct args *a)
 {
+	leftovers_watch();
 	return watch(t, a, true, GUARD_MS, guard_look);
 }
 
@@ -132,5 +134,6 @@ const struct verb guard_verb = {
 	"Runs while a volume is up. If somebody shuts this machine down while others are away,\n"
 	"so that a volume cannot go on without it, systemd warns on all terminals. The\n"
 	"journal also says if a line in /etc/fstab may mean another volume at the next boot, or\n"
-	"will not find its volume, or if the newest kernel has no raftblk module.",
+	"will not find its volume, or if the newest kernel has no raftblk module. It also\n"
+	"removes the snapshots that broken backups have left.",
 };

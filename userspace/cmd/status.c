@@ -3,6 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "../backup/leftover.h"
+#include "../backup/stamp.h"
 #include "../cluster/attached.h"
 #include "../disk/first_tell.h"
 #include "../disk/scan.h"
@@ -112,6 +114,7 @@ static int run_status(struct target *t, const struct args *a)
 		int down = EXIT_OK;
 
 		ret = status_show(volumes, a->opt[OPT_EACH_SHARD], show_pool);
+		leftovers_show();
 		if (!a->nr_pos)
 			down = show_down(volumes);
 		down = attached_tell(t->nl, t->name) ?: down;
@@ -120,7 +123,23 @@ static int run_status(struct target *t, const struct args *a)
 	return ret;
 }
 
-static void print_pool_metrics(struct nl_volume *volumes)
+static void print_backup_metric(enum stamp_metric metric, struct nl_volume *volumes,
+				struct report *const *reports)
+{
+	stamp_describe(metric);
+	list_for_each(vol, volumes)
+		if (!vol->has.pool && !vol->is_pool)
+			stamp_print(metric, NULL, vol->uuid, vol->name);
+	for (; *reports; reports++) {
+		const struct pool *p = &(*reports)->pool;
+
+		catalog_for_each(r, p->catalog, RECORD_VOLUME)
+			if (r->volume.state != VOLUME_DELETED)
+				stamp_print(metric, p->name, p->root->uuid, r->volume.name);
+	}
+}
+
+static void print_pools_and_backups(struct nl_volume *volumes)
 {
 	struct report **reports = zalloc((list_count(volumes) + 1) * sizeof(*reports));
 	size_t nr = 0;
@@ -131,6 +150,8 @@ static void print_pool_metrics(struct nl_volume *volumes)
 			members_use_local_names(reports[nr++]->pool.root);
 	}
 	report_metrics(reports, nr);
+	for (enum stamp_metric metric = 0; metric < STAMP_METRICS; metric++)
+		print_backup_metric(metric, volumes, reports);
 	while (nr--)
 		report_free(reports[nr]);
 	free(reports);
@@ -148,7 +169,7 @@ static int run_metrics(struct target *t, const struct args *a)
 			members_use_local_names(vol);
 		}
 		metrics_print(volumes);
-		print_pool_metrics(volumes);
+		print_pools_and_backups(volumes);
 	}
 	return ret;
 }

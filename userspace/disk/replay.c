@@ -192,6 +192,19 @@ static int lay_over(const struct replay *r, const struct raftblk_entry *e, u64 s
 	return 0;
 }
 
+int replay_lay_log_over(const struct replay *r, u64 sector, u32 nsect, u8 *buf)
+{
+	int err = 0;
+
+	for_each_unapplied(index, r) {
+		const struct raftblk_entry *e = raftblk_log_look(&r->log, index);
+
+		if (!err && raftblk_entry_is_data(e) && raftblk_entry_overlaps(e, sector, nsect))
+			err = lay_over(r, e, sector, nsect, buf);
+	}
+	return err;
+}
+
 int replay_read(const struct replay *r, u64 sector, u32 nsect, u8 *buf)
 {
 	struct raftblk_run run;
@@ -201,11 +214,5 @@ int replay_read(const struct replay *r, u64 sector, u32 nsect, u8 *buf)
 		run = raftblk_places_find(&r->places, sector + done, nsect - done);
 		err = r->read(r->ctx, run.sector, run.nsect, buf + done * 512);
 	}
-	for_each_unapplied(index, r) {
-		const struct raftblk_entry *e = raftblk_log_look(&r->log, index);
-
-		if (!err && raftblk_entry_is_data(e) && raftblk_entry_overlaps(e, sector, nsect))
-			err = lay_over(r, e, sector, nsect, buf);
-	}
-	return err;
+	return err ?: replay_lay_log_over(r, sector, nsect, buf);
 }

@@ -65,4 +65,7 @@ int replay_read_ring(const struct replay *r, u64 pos, u32 nsect, u8 *buf);
 int replay_read_payload(const struct replay *r, const struct raftblk_entry *e, u32 skip, u32 nsect,
 			u8 *buf);
 
+/* As replay_read(), but @buf keeps each sector that no entry after the checkpoint has written. */
+int replay_lay_log_over(const struct replay *r, u64 sector, u32 nsect, u8 *buf);
+
 #endif /* RAFTBLK_TOOL_REPLAY_H */

@@ -109,6 +109,10 @@ int snapshots_take(struct pool *p, struct pool_snapshot *snap, u32 nr,
 /* snapshot_rollback.c.  @force: even if the volume has fewer copies afterwards */
 int snapshot_rollback(struct pool *p, const struct pool_snapshot *snap, bool force);
 
+/* snapshot_backup.c.  Find this machine's part of @snap, as the source of a backup. */
+struct source;
+int snapshot_find_source(struct pool *p, const struct pool_snapshot *snap, struct source *source);
+
 /* snapshot_delete.c */
 int snapshot_delete(struct pool *p, struct pool_snapshot *snap);
 /* Keep only the newest @keep in the series of each of @snap. */

@@ -295,6 +295,7 @@ def overflows(lab):
 def power_cut(lab):
     """LVM activates a thick snapshot together with its origin."""
     n1 = lab.node(1)
+    n1.run('systemctl mask raftblk-guard && sync')      # it would remove the snapshot
     hold(lab, n1)
     n1.run('sync /dev/vdb')     # LVM does not flush its metadata
     n1.kill()

@@ -71,7 +71,8 @@ def run(lab):
     user = n1.spawn(f'exec 3<>{_pool.attach(n1, "open")}; echo open; exec cat')
     lab.wait(lambda: user.out, 60, 'the device to be open')
     names = [(verb.format(name), code, 'invalid', words)
-             for verb, code in VERBS for name, words in FORMS]
+             for verb, code in VERBS for name, words in FORMS
+             if not (verb.startswith('backup') and '@' in name)]
     found = list(wrong(n1, [*FOR_THE_DRIVER, *FOR_PEOPLE, *names]))
     user.close_stdin()
     fill(lab, n1)

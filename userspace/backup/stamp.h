@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * What this machine knows of a volume's backups, for the metrics.  These must not read the
+ * directory of the backups, because that may hang.  No backup depends on a stamp.
+ */
+#ifndef RAFTBLK_TOOL_BACKUP_STAMP_H
+#define RAFTBLK_TOOL_BACKUP_STAMP_H
+
+#include "label.h"
+
+/* It has a file NAME.stamp or POOL:NAME.stamp for each volume.  Only tests change this. */
+extern const char *stamp_folder;
+
+/* The volume @name is to get a backup each @every seconds. */
+void stamp_expect(const char *name, u32 every);
+
+/* A directory has the file with this label. */
+void stamp_backup(const struct label *l);
+
+enum stamp_metric { STAMP_TIME, STAMP_EVERY, STAMP_METRICS };
+
+void stamp_describe(enum stamp_metric metric);
+
+/* Print the sample of @volume, if it has one.  @uuid: of @pool, or of @volume if @pool is NULL */
+void stamp_print(enum stamp_metric metric, const char *pool, const char *uuid, const char *volume);
+
+#endif /* RAFTBLK_TOOL_BACKUP_STAMP_H */
