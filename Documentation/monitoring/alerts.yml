@@ -85,6 +85,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The disk of volume {{ $labels.volume }} on {{ $labels.instance }} is slow'
+      - alert: RaftblkBackupLate
+        expr: >-
+          time() - max by (pool, uuid, volume) (raftblk_backup_timestamp_seconds)
+          > 2 * max by (pool, uuid, volume) (raftblk_backup_interval_seconds)
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: 'Volume {{ $labels.volume }} has no recent backup; see journalctl -u "raftblk-backup@*"'
   # Each machine of a pool reports all its machines and volumes.
   - name: raftblk-pools
     rules:

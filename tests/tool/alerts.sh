@@ -68,4 +68,24 @@ fires "a machine without tend" RaftblkTendStopped '{instance="a",uuid="1"}' \
 fires "a trouble of a pool that has no alert of its own" RaftblkPoolUnwell '{instance="a",uuid="1"}' \
 	"raftblk_pool_state{$A,state=\"degraded\",cause=\"lost-blocks\"}=1x30" \
 	"raftblk_pool_state{$B,state=\"degraded\",cause=\"away\"}=1x30"
+
+# The second cluster has a machine that knows only of an old backup, and a volume without a timer.
+AFTER=90m fires "a backup that is late" RaftblkBackupLate '{uuid="1"}' \
+	"raftblk_backup_timestamp_seconds{$A}=0x400" "raftblk_backup_interval_seconds{$A}=600x400" \
+	"raftblk_backup_timestamp_seconds{$B}=0x400" "raftblk_backup_interval_seconds{$B}=600x400" \
+	"raftblk_backup_timestamp_seconds{${B/\"b\"/\"c\"}}=0+15x400" \
+	"raftblk_backup_timestamp_seconds{$B,volume=\"once\"}=1x400"
+
+dashboard_parses()
+{
+	python3 - "$TOP/Documentation/monitoring/grafana.json" > "$TMP/panels.yml" <<'PY'
+import json, sys
+rules = [{"record": f'panel{panel["id"]}{target["refId"]}',
+          "expr": target["expr"].replace("$__rate_interval", "1m")}
+         for panel in json.load(open(sys.argv[1]))["panels"] for target in panel["targets"]]
+print(json.dumps({"groups": [{"name": "panels", "rules": rules}]}))
+PY
+	promtool check rules "$TMP/panels.yml"
+}
+! command -v promtool > /dev/null || check "Prometheus takes the dashboard's queries" dashboard_parses
 end
