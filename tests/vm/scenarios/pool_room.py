@@ -74,8 +74,13 @@ def full(n1):
     type_on(n1, f'raftblk delete {POOL}/large --yes')
     expect('the copies', [name for name in logical_volumes(n1) if 'large' in name], [])
 
+    # A write waits for room as long as it takes, but an open() has a time-out.
+    n1.run('mkfifo /tmp/open /tmp/full')
+    writer = n1.spawn(f'exec >{attach(n1, "db")}; : >/tmp/open; : </tmp/full; '
+                      'dd if=/tmp/good bs=1M count=1 oflag=direct')
+    n1.run(': </tmp/open')
     fill_up(n1)
-    writer = n1.spawn(f'dd if=/tmp/good of={attach(n1, "db")} bs=1M count=1 oflag=direct')
+    n1.run(': >/tmp/full')
     said = await_status(n1, r'n1 \(stopped\)', '(99|100) % full')
     expect('advice that costs data', re.search('rescue|restore', said), None)
     snapshot(n1, 'delete', *listed(n1))
