@@ -9,7 +9,8 @@ from _pool import POOL
 from _shards import GROUP
 
 LAB = {'nodes': 1, 'disk': '128M', 'extra_disks': {'volatile': '32M', 'safe': '32M'}}
-VOLATILE, SAFE = '/dev/vdb1', '/dev/vdc'
+VOLATILE = '/dev/vdb1'
+SAFE = '/dev/vdc'
 
 
 def advice(node, *words):
