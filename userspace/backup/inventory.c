@@ -155,6 +155,12 @@ struct backup *inventory_find(const struct inventory *inv, const char *file)
 	return NULL;
 }
 
+bool backup_same_volume(const struct backup *a, const struct backup *b)
+{
+	return a->has_label && b->has_label &&
+	       !memcmp(a->label.moment.uuid, b->label.moment.uuid, sizeof(a->label.moment.uuid));
+}
+
 const struct backup *backup_obstacle(const struct backup *b)
 {
 	const struct backup *oldest = NULL;

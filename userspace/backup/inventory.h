@@ -61,6 +61,10 @@ static inline u32 backup_chain(const struct backup *b)
 	return b->number - b->label.depth;
 }
 
+/* By the UUID.  The name proves nothing: a blank volume may have taken that of a lost one. */
+bool backup_same_volume(const struct backup *a, const struct backup *b);
+#define OTHER_VOLUME	"is of another volume, or from before a rollback, a rescue or a restore"
+
 /* The oldest file that keeps @b from being restored, or NULL */
 const struct backup *backup_obstacle(const struct backup *b);
 

@@ -26,22 +26,18 @@ static struct backup *last_of_chain(const struct pruning *p)
 	return b;
 }
 
-/* The name proves nothing: a blank volume may have taken that of a lost one. */
 static bool is_own(const struct pruning *p, const struct backup *b)
 {
-	const struct moment *own = &p->newest->label.moment;
-
-	return b->has_label && !memcmp(b->label.moment.uuid, own->uuid, sizeof(own->uuid));
+	return backup_same_volume(b, p->newest);
 }
 
-/* Does @b count as a backup after the old chain?  That of a snapshot may have older data. */
+/* Does @b count against the old chain?  It may have older data, as from a snapshot. */
 static bool supersedes(const struct pruning *p, const struct backup *b)
 {
 	if (!is_own(p, b) || backup_obstacle(b) || b->label.lost_sectors)
 		return false;
 	for (const struct backup *old = p->first; old <= p->last; old++)
-		if (is_own(p, old) && b->label.snapshot[0] &&
-		    b->label.moment.end.index < old->label.moment.end.index)
+		if (is_own(p, old) && b->label.moment.end.index < old->label.moment.end.index)
 			return false;
 	return true;
 }
@@ -105,7 +101,7 @@ static const char *why_kept(const struct pruning *p, const struct backup *b)
 	if (!b->has_label)
 		return b->flaw;
 	if (!is_own(p, b))
-		return "is of another volume, or from before a rollback, a rescue or a restore";
+		return OTHER_VOLUME;
 	if (fstatat(p->inv->dir, b->file, &st, AT_SYMLINK_NOFOLLOW) || !S_ISREG(st.st_mode))
 		return "is no regular file";
 	return NULL;
@@ -122,7 +118,7 @@ static int prune_chain(const struct pruning *p)
 
 		if (!why)
 			continue;
-		fprintf(stderr, "--keep leaves %s for you to delete, because %s %s.\n", files, b->file, why);
+		fprintf(stderr, "--keep leaves %s alone, because %s %s.\n", files, b->file, why);
 		return EXIT_OK;
 	}
 	ret = check_successors(p) ?: delete_chain(p);

@@ -23,6 +23,7 @@
 #define REFCOUNTS		(CLUSTER_BYTES / 2)
 #define REFCOUNT_ORDER		4
 #define L1_CLUSTER		1
+#define SECTORS_MAX		(1ULL << 42)	/* 2 PiB; QEMU takes no larger L1 table */
 
 #define END_NAME		"raftblk-end-mark"
 #define END_GRAIN_BITS		31	/* one entry of its table is then enough for 1 PiB */
@@ -287,6 +288,43 @@ struct head {
 	char rest[120];
 };
 
+static bool has_only_qcow2_below(const struct head *h)
+{
+	const char *bytes = (const char *)h;
+	struct extension e;
+
+	for (u64 at = sizeof(h->header); at + sizeof(e) <= sizeof(*h);) {
+		u64 length;
+
+		memcpy(&e, bytes + at, sizeof(e));
+		at += sizeof(e);
+		length = be32toh(e.length);
+		if (!e.type || at + length > sizeof(*h))
+			return !e.type;
+		if (be32toh(e.type) == EXTENSION_FORMAT &&
+		    (length != strlen("qcow2") || memcmp(bytes + at, "qcow2", length)))
+			return false;
+		at += round_up(length, 8);
+	}
+	return false;
+}
+
+/* qemu-img obeys the whole header.  With other values, it may read any file of this machine. */
+static bool is_as_written(const struct head *head, const struct label *l)
+{
+	const struct header *h = &head->header;
+
+	for (const char *c = l->name; *c; c++)
+		if (*c <= ' ' || *c > '~')
+			return false;
+	return be32toh(h->version) == 3 && be32toh(h->header_length) == sizeof(*h) &&
+	       !h->incompatible && !h->crypt_method && !h->nr_snapshots &&
+	       be32toh(h->cluster_bits) == CLUSTER_BITS &&
+	       h->l1_offset == offset_of(L1_CLUSTER, 0) &&
+	       l->moment.sectors && l->moment.sectors <= SECTORS_MAX &&
+	       be64toh(h->size) == l->moment.sectors * 512 && has_only_qcow2_below(head);
+}
+
 const char *qcow2_read_head(int fd, struct label *l, char backing[BACKING_NAME])
 {
 	struct head h = { 0 };
@@ -302,6 +340,8 @@ const char *qcow2_read_head(int fd, struct label *l, char backing[BACKING_NAME])
 	offset = be64toh(h.header.backing_offset);
 	length = be32toh(h.header.backing_length);
 	if (!label_decode(l, h.label) || length >= BACKING_NAME || offset > sizeof(h) - length)
+		return "has a damaged header";
+	if (!is_as_written(&h, l))
 		return "has a damaged header";
 	if (be32toh(h.second.type) == EXTENSION_SNAPSHOT) {
 		memcpy(l->snapshot, h.rest, sizeof(l->snapshot) - 1);

@@ -16,14 +16,15 @@ static int find_last(struct restore *r)
 	if (!r->inv.nr)
 		return fail(REFUSED(NOT_FOUND), "%s has no backups; they have names such as 0001.qcow2", r->dir);
 	r->top = &r->inv.backup[r->inv.nr - 1];
-	inventory_for_each(b, &r->inv) {
-		const struct label *last = &r->top->label;
-		bool other = strcmp(b->label.name, last->name);
+	for (u32 i = r->inv.nr; i--;) {
+		const struct backup *b = &r->inv.backup[i];
+		bool other = !backup_same_volume(b, r->top);
 
-		if (b->has_label && r->top->has_label && (other || b->label.time > last->time))
+		if (b->has_label && r->top->has_label &&
+		    (other || b->label.time > r->top->label.time))
 			return fail(EXIT_ERROR, "%s/%s is the last file, but %s %s. Name the file that you want; "
 				    "'raftblk backups' lists them", r->dir, r->top->file, b->file,
-				    other ? "is of another volume" : "has a later time");
+				    other ? OTHER_VOLUME : "has a later time");
 	}
 	return EXIT_OK;
 }
@@ -122,7 +123,7 @@ static int check_unchanged(const struct restore *r)
 	for (const struct backup *b = r->top; b; b = b->below)
 		if (!fstatat(r->inv.dir, b->file, &now, 0) &&
 		    (now.st_size != b->stat.st_size ||
-		     memcmp(&now.st_mtim, &b->stat.st_mtim, sizeof(now.st_mtim))))
+		     memcmp(&now.st_ctim, &b->stat.st_ctim, sizeof(now.st_ctim))))
 			return fail(EXIT_ERROR, "%s/%s was changed during the restore", r->dir, b->file);
 	return EXIT_OK;
 }

@@ -72,9 +72,21 @@ static void print_table(const struct inventory *inv)
 	inventory_for_each(b, inv)
 		add_row(&t, b);
 	table_print(&t);
-	inventory_for_each(b, inv)
+}
+
+static void print_remarks(const struct inventory *inv)
+{
+	const struct backup *before = NULL;
+
+	inventory_for_each(b, inv) {
 		if (b->flaw[0] || b->marked)
 			printf("%s %s.\n", b->file, backup_flaw(b));
+		if (!b->has_label)
+			continue;
+		if (before && !backup_same_volume(before, b))
+			printf("Unlike %s, %s " OTHER_VOLUME ".\n", b->file, before->file);
+		before = b;
+	}
 }
 
 /* An empty directory is an error, because it may be a mount point without its filesystem. */
@@ -100,10 +112,12 @@ static int run_backups(const struct args *a)
 		return ret;
 	if (a->opt[OPT_CHECK])
 		check_all(&inv);
-	if (a->opt[OPT_JSON])
+	if (a->opt[OPT_JSON]) {
 		print_json(&inv);
-	else if (inv.nr)
+	} else if (inv.nr) {
 		print_table(&inv);
+		print_remarks(&inv);
+	}
 	return judge(&inv) ?: ferror(stdout) ? fail(EXIT_ERROR, "cannot write the output") : EXIT_OK;
 }
 
