@@ -13,7 +13,7 @@ build="$tool linux-headers-amd64"
 csi='protobuf-compiler libprotobuf-dev'
 # systemd is here for systemd-escape.
 check="$tool patch python3 python3-yaml e2fsprogs util-linux fdisk strace mandoc systemd
-	xfsprogs btrfs-progs cryptsetup-bin qemu-utils $csi python3-grpcio python3-protobuf"
+	xfsprogs btrfs-progs cryptsetup-bin qemu-utils restic $csi python3-grpcio python3-protobuf"
 package='build-essential debhelper dh-dkms libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev
 	libmount-dev libsystemd-dev pkg-config'
 test='qemu-system-x86 busybox-static nbdkit nbdkit-plugin-dev

@@ -111,6 +111,10 @@ broken "a named pipe" "0002.qcow2 cannot be read" sh -c "rm 0002.qcow2 && mkfifo
 broken "a foreign file" "0002.qcow2 and 0001.qcow2 belong to different" cp ../foreign/0002.qcow2{,.sha256} .
 broken "another program's file" "0002.qcow2 was not written by raftblk" \
 	qemu-img create -q -f qcow2 0002.qcow2 1M
+with_right_sum() { poke 0002.qcow2 "$1" && sha256sum 0002.qcow2 > 0002.qcow2.sha256; }
+for at in size:29 encryption:35 features:79 backing-format:320; do
+	broken "a header with other ${at%:*}" "0002.qcow2 has a damaged header" with_right_sum "${at#*:}"
+done
 broken "damaged data" "0002.qcow2 is damaged" poke 0002.qcow2
 check "the day before still restores" restores "$DIR/0001.qcow2" day1
 "$RAFTBLK" backups "$DIR" > out 2> err
@@ -122,6 +126,11 @@ check "the right file is back" restores "$DIR/0003.qcow2" day3
 check "and its mark is gone" diff -r good "$DIR"
 refused "a read fails" 1 "0002.qcow2 cannot be read .Input/output" restore "$DIR/0003.qcow2" \
 	strace -o /dev/null -P "$TMP/$DIR/0002.qcow2" -e inject=read:error=EIO
+
+reset && poke "$DIR/0006.qcow2" && field state --check > /dev/null && backup
+check "no backup builds on a marked file" grep "0007.qcow2: vol0, full" said
+rm "$DIR"/000[67].qcow2{,.sha256} && backup
+check "a mark does not pass to the next file of that name" "$RAFTBLK" backups "$DIR"
 
 # ---- --keep ----
 
@@ -150,7 +159,7 @@ check "with its mark" test -z "$(find "./$DIR" -name '0004*')"
 
 reset && cp foreign/* "$DIR"
 check "the chain of another volume with the same name stays" leaves 1 "1 2 3 6"
-says "leaves .*0001.qcow2 to 0003.qcow2 for you to delete.*of another volume"
+says "leaves .*0001.qcow2 to 0003.qcow2 alone.*of another volume"
 reset && cp foreign/0002.qcow2 "$DIR"
 check "so does a chain with one such file" leaves 1 "1 2 3 6"
 reset && poke "$DIR/0003.qcow2" 128
@@ -168,9 +177,22 @@ for i in 1 3 4 9; do
 	check "removal $i fails, and the next run finishes" interrupted $i
 done
 
-reset && fresh other && backup full
+reset && SNAPSHOT=monday TIME=1000 "$MK" backup dev3 "$DIR" &> said
+check "the backup of an old snapshot displaces no newer data" leaves 1 "6 7"
+same "the list names the snapshot" "$(field snapshot)" monday
+refused "and it does not pass for the newest" 1 "has a later time" restore "$DIR"
+
+reset && cp dev lossy && "$MK" stale lossy 4096 && FORCE=1 "$MK" backup lossy "$DIR" full &> said
+same "the list shows lost blocks" "$(field lost_bytes)" "0 0 0 0 0 0 4096"
+check "such a backup deletes nothing" leaves 1 "$ALL 7"
+backup
+check "and does not count later" leaves 2 "6 7 8"
+
+reset && fresh vol0 && backup full
 check "the backup of a new volume deletes none of the old one" leaves 1 "$ALL 7"
-refused "a directory with two volumes" 1 "is of another volume. Name the file" restore "$DIR"
+refused "a directory with two volumes" 1 "0006.qcow2 is of another volume.*Name the file" restore "$DIR"
+check "its list" "$RAFTBLK" backups "$DIR"
+says "Unlike 0007.qcow2, 0006.qcow2 is of another volume"
 
 # ---- a chain of release 0.3 ----
 
@@ -186,5 +208,29 @@ for i in 1 2 3; do
 done
 cp -f foreign/0001.* old
 refused "0.3: a base of another chain" 1 "0001.qcow2 belong to different chains" restore old/0003.qcow2
+
+# ---- another site, as the manual has it ----
+
+end_if_short
+recipe()	# recipe N: the Nth block of commands
+{
+	sed -n '/^## Send backups/,/^## What/p' "$TOP/Documentation/backup.md" |
+		awk -v RS= -v n="$1" '/n1#/ && ++i == n' |
+		sed -E "s/n1# //; s,/(mnt|root|srv)/,$TMP/,g; s,/backup/tank/db,$DIR,g"
+}
+follow() { [ -n "$(recipe "$1")" ] && eval "$(recipe "$1")"; }
+DIR=$TMP/site
+export RESTIC_CACHE_DIR=$TMP/cache
+ln -s "$RAFTBLK" bin/raftblk && mkdir "$DIR" && echo secret > restic.key
+fresh vol0 && day 8
+check "restic: the repository" follow 1
+check "restic: the first day" follow 2
+day 9
+check "restic: the second day" follow 2
+says "Files: +2 new, +0 changed, +2 unmodified"
+mv "$DIR" lost && mkdir "$DIR"
+refused "restic: an empty mount point displaces nothing" 2 "No such file" follow 2
+check "restic: the files come back" follow 3
+check "restic: and restore" restores "fetched$DIR" day9
 
 end

@@ -198,7 +198,7 @@ def chain(lab, volume):
     n1, n2, n3 = lab
     volume.write(0, 20 * MIB)
     caught_up(lab)
-    follow(lab, 'backup.md', 'Back up', adapt=unattended)
+    follow(lab, 'backup.md', 'Back up', adapt=lambda command: command.replace('tank/db', VOLUME))
     holds(lab, take(lab, n2), volume)
     for step, node in enumerate((n3, n1, n2, n3, n1, n2)):
         if step == 2:
@@ -219,7 +219,7 @@ def restore(lab, volume):
     give(lab, n2)
     for at in range(0, len(volume.data), 8 * MIB):
         volume.node.run(f'yes | dd of={DEVICE} bs=4k count=1 seek={at // 4096} oflag=direct')
-    follow(lab, 'backup.md', 'Restore', adapt=unattended)
+    follow(lab, 'backup.md', 'Restore without raftblk', adapt=unattended)
     volume.data = volume.tenth
     expect('the restored volume', volume.node.run(f'md5sum <{DEVICE}', timeout=300).out.split()[0],
            hashlib.md5(volume.data).hexdigest())

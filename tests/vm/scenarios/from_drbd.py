@@ -37,6 +37,10 @@ def with_small_witness(command):
     return unattended(scaled(command))
 
 
+def on_small_lvm(command):
+    return command.replace('/dev/sdb', '/dev/vg/data').replace(' 10G ', ' 100M ')
+
+
 def lines(node, path='/srv/data/log'):
     got = node.run(f'cat {path}').out.split()
     expect('the lines of the log', got, [str(i) for i in range(len(got))])
@@ -66,7 +70,7 @@ def pair_in_use(lab):
 def back_up(lab, count):
     n2 = lab.node(2)
     for heading in 'From a snapshot', 'Without LVM':
-        follow(lab, 'backup.md', heading, adapt=unattended)
+        follow(lab, 'backup.md', heading, adapt=on_small_lvm)
         n2.run('set -e; rm -rf /tmp/x; mkdir /tmp/x; cd /tmp/x; tar -xf /var/backups/vol0.tar; '
                'md5sum -c big.sum; rm /var/backups/vol0.tar', timeout=120)
         expect('the backup has all that was written before', lines(n2, '/tmp/x/log') >= count)
