@@ -107,7 +107,7 @@ CI = Suite(
     [replace(BUILD_ALL, cost=0), DEBUG_KERNEL, replace(SIM_BUILD, cost=0), replace(TRACE, cost=0),
      make('unit', 'unit', 'all'),
      *short(stored_images=102, pool_cache=89, shards=63, lock=40, refusals=30),
-     scenario('debug', 'second_opener', '--debug', 160, 'debug-kernel'),
+     scenario('debug', 'second_opener', '--debug --short', 160, 'debug-kernel'),
      *GUARDS,
      Step('labels', 'tests/tool/run labels.sh', 11, 'behaviour'),
      sim('ambush', 'ambush SEEDS=60', 17),

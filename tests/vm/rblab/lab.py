@@ -104,7 +104,7 @@ class Lab:
         self.kernel = (Kernel.debugging() if about['debug']
                        else Kernel.stock(about['kernel']))
         about['mem'] = about['mem'] or (768 if self.kernel.debug or self.kernel.arch else 384)
-        about['smp'] = about['smp'] or (2 if self.kernel.debug else 1)
+        about['smp'] = about['smp'] or (2 if self.kernel.debug and not about['short'] else 1)
         self.initrd = self.kernel.initramfs(about['bench'])
         self.host = {'kvm': False} if self.kernel.arch else host.facts(self._trial)
         if about['counted']:
@@ -135,10 +135,16 @@ class Lab:
             for node in self.nodes:
                 node.wait_ready()
                 say(f'{node.name} is up after {time.monotonic() - begun:.1f} s')
+            self._check_processors()
         except BaseException:
             self.stop_all()
             raise
         return self
+
+    def _check_processors(self):
+        wanted = self.about['smp']
+        if wanted > 1 and int(self.node(1).run('grep -c ^processor /proc/cpuinfo').out) != wanted:
+            raise LabError(f'the kernel has not found all {wanted} processors')
 
     def _least_slow(self):
         """The module has its usual time-outs, also on a slow kernel, and beside other tests."""

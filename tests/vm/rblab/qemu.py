@@ -41,6 +41,8 @@ def command(node, sockets, kernel, initrd, host, mem, smp, console, more=(),
     maxcpus: for a machine that can never have a second processor, QEMU emulates memory barriers
     as nothing.  But disks and cards run beside the only one.  Then now and then a request or an
     answer goes unnoticed, and the device stands still for ever.
+
+    cores: the debug kernel has no ACPI, so it finds only one processor in each socket.
     """
     slow = host.get('slow', 1)
     clock = [] if slow == 1 else ['env', f'LD_PRELOAD={SLOW_CLOCK}', f'FAKETIME=+0 x{1 / slow}']
@@ -65,7 +67,7 @@ def command(node, sockets, kernel, initrd, host, mem, smp, console, more=(),
             '-display', 'none', '-no-reboot', '-name', f'n{node}',
             '-uuid', f'6c61622d-0000-4000-8000-{node:012x}',
             '-M', kernel.machine, *speed, '-m', str(mem),
-            '-smp', f'{smp},maxcpus={max(smp, 2)}',
+            '-smp', f'{smp},maxcpus={max(smp, 2)},cores=1',
             '-kernel', kernel.image, '-initrd', initrd,
             '-append', f'{words} lab.node={node} {append}'.strip(),
             '-chardev', f'file,id=console,path={console},append=on',
