@@ -301,6 +301,8 @@ int pooled_set_copies(struct pool *p, const struct pool_volume *v, u32 copies, c
 
 	if (!ret && j.may_shed)
 		ret = confirm_fewer(p, &j, confirm);
+	/* If another command has given the same order meanwhile, this one must not take it back. */
+	j.before.copies = copies;
 	ret = ret ?: store_change(p, enter_order, &j);
 	if (ret)
 		return ret;
