@@ -6,6 +6,7 @@
 #include <linux/blkdev.h>
 #include <linux/file.h>
 #include <linux/net.h>
+#include <linux/workqueue.h>
 #if defined(PROBE_GENL_SPLIT_OPS)
 #include <net/genetlink.h>
 #elif defined(PROBE_TASK_FRAG)
@@ -56,6 +57,9 @@ long probe(struct block_device *bdev, struct queue_limits *lim, struct socket *s
 #endif
 #ifdef PROBE_TASK_FRAG		/* from 6.2 */
 	sock->sk->sk_use_task_frag = false;
+#endif
+#ifdef PROBE_WQ_PERCPU		/* from 6.17 */
+	return WQ_PERCPU;
 #endif
 	return 0;
 }

@@ -52,6 +52,9 @@ struct raftblk_published_gate {
  * @direct_begun: number of direct reads that are in flight or have succeeded
  * @direct_reads, @direct_read_bytes: number and size of direct reads that have succeeded
  * @readers: keeps the lower device open for direct reads; @unread is completed after the last one
+ * @read_queue: submits direct reads for tasks that must not wait.  It is the copy's own, because it
+ *	hangs with the disk.  It needs no rescuer: a shard's client takes over a read that is late,
+ *	and reclaim waits for no read with REQ_NOWAIT
  * @move: work that moves the device to a client
  * @replica: the state in the core
  * @paths: memory for @path and @log_path
@@ -69,6 +72,7 @@ struct raftblk_copy {
 	struct dentry *debugfs;
 	struct percpu_ref readers;
 	struct completion unread;
+	struct workqueue_struct *read_queue;
 	struct work_struct move;
 
 	struct raftblk_lower *lower;

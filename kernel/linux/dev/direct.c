@@ -32,7 +32,11 @@ static bool pass_submit(struct raftblk_pass *pass, struct bio *bio, bio_end_io_t
 		return false;
 	bio->bi_end_io = ended;
 	atomic64_inc(&pass->copy->direct_begun);
-	submit_bio_noacct(bio);
+	pass->bio = bio;
+	if (pass->copy->grp.shard || (bio->bi_opf & REQ_NOWAIT && !bdev_nowait(bio->bi_bdev)))
+		raftblk_defer_read(pass);
+	else
+		submit_bio_noacct(bio);
 	return true;
 }
 
@@ -77,6 +81,7 @@ static void plain_ended(struct bio *clone)
 static bool plain_read(struct raftblk_blk_req *br)
 {
 	br->pass = (struct raftblk_pass){ .copy = raftblk_copy_of(br->grp) };
+	br->pass.until = RAFTBLK_NEVER;
 	return pass_get(&br->pass, &br->req) && pass_submit(&br->pass, &br->clone, plain_ended);
 }
 
@@ -114,9 +119,10 @@ static bool shard_submit(struct raftblk_blk_req *br, const struct raftblk_pass *
 	if (!r)
 		return false;
 	r->pass = *pass;
+	r->pass.until = raftblk_now() + RAFT_ELECTION_NS;
 	br->clone.bi_end_io = clone_ended;
 	own = raftblk_look_begin(&r->look, br->vol->disk, &br->clone,
-				 raftblk_lower_bdev(pass->copy), raftblk_now() + RAFT_ELECTION_NS);
+				 raftblk_lower_bdev(pass->copy), r->pass.until);
 	if (!own) {
 		kfree(r);
 		return false;

@@ -10,6 +10,9 @@
  * struct raftblk_pass - a read that has passed the gate of @copy
  * @term, @epoch: those of the gate when the read began
  * @unsettled: the same for copy->unsettled
+ * @bio: for the lower device
+ * @until: nobody waits for @bio after this time
+ * @work: submits this read and those from @next on, see defer.c
  */
 struct raftblk_pass {
 	struct raftblk_copy *copy;
@@ -17,6 +20,10 @@ struct raftblk_pass {
 	u64 epoch;
 	int unsettled;
 	u32 nsect;
+	struct bio *bio;
+	u64 until;
+	struct raftblk_pass *next;
+	struct work_struct work;
 };
 
 /**
@@ -78,6 +85,11 @@ static inline bool raftblk_cache_takes(struct raftblk_blk_req *br)
 {
 	return READ_ONCE(br->vol->cache) && raftblk_cache_begin(br);
 }
+
+/* defer.c */
+
+/* Submit @pass->bio, but never wait for the lower device. */
+void raftblk_defer_read(struct raftblk_pass *pass);
 
 /* direct.c */
 

@@ -4,6 +4,7 @@
 #include <linux/sizes.h>
 #include <linux/slab.h>
 
+#include "../../compat/workqueue.h"
 #include "../base/copy.h"
 #include "../base/extack.h"
 #include "../base/pool.h"
@@ -153,6 +154,7 @@ static void copy_end(struct raftblk_group *grp)
 	percpu_ref_kill(&copy->readers);
 	wait_for_completion_state(&copy->unread, TASK_IDLE);
 	percpu_ref_exit(&copy->readers);
+	destroy_workqueue(copy->read_queue);
 	if (!copy->lower)
 		return;
 	raftblk_lower_grow_stop(copy);
@@ -194,10 +196,11 @@ struct raftblk_group *raftblk_copy_alloc(const struct raftblk_where *where)
 	if (!copy)
 		return NULL;
 	init_completion(&copy->unread);
-	if (percpu_ref_init(&copy->readers, readers_gone, 0, GFP_KERNEL)) {
-		raftblk_group_put(&copy->grp);
-		return NULL;
-	}
+	copy->read_queue = alloc_workqueue("raftblk-read", WQ_PERCPU | WQ_HIGHPRI, 1);
+	if (!copy->read_queue)
+		goto err_put;
+	if (percpu_ref_init(&copy->readers, readers_gone, 0, GFP_KERNEL))
+		goto err_queue;
 	copy->grp.ini = &copy->replica.ini;
 	copy->dev = where->dev;
 	copy->log_dev = where->log_dev;
@@ -207,6 +210,12 @@ struct raftblk_group *raftblk_copy_alloc(const struct raftblk_where *where)
 		copy->log_path = memcpy(copy->paths + path, where->log_path, log);
 	seqcount_init(&copy->gate.seq);
 	return &copy->grp;
+
+err_queue:
+	destroy_workqueue(copy->read_queue);
+err_put:
+	raftblk_group_put(&copy->grp);
+	return NULL;
 }
 
 /* If @dev is busy because a volume that was taken down still waits for it, say so. */

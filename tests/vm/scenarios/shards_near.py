@@ -6,6 +6,8 @@ from rblab.oracle import Oracle
 import _shards
 from _cache import held_open, no_commits, read, switch_on, write
 from _common import DEVICE, VOLUME, expect, pause
+from _reads import direct_reads, fio, reads_ended
+from hung_disk_asked import inflight
 
 LAB = {'nodes': 3, 'disk': '64M', 'slow': 2, 'mem': 640}
 TIMEOUT = 600
@@ -38,6 +40,22 @@ def reads_own_disk(node, oracle):
     oracle.verify(node)
     count = received(node) - before
     expect(f'{count} bytes on the network are a small part of 2 MiB', count < 1 << 19)
+
+
+def hangs_with_full_queue(lab, node, oracle):
+    """The reader has more requests than the disk has places.  It must not wait for a place."""
+    node.run('echo 4 >/sys/block/vda/queue/nr_requests')
+    before = direct_reads(node)
+    reader = node.spawn('exec ' + fio('--rw=randread --time_based --runtime=1d'))
+    lab.wait(lambda: direct_reads(node) > before + 100, 60, 'reads from the own disk')
+    node.disks[0].ask('stall')
+    lab.wait(lambda: inflight(node) >= 3, 60, 'the queue to be full')
+    before = reads_ended(node)
+    oracle.verify(node)
+    lab.wait(lambda: reads_ended(node) > before + 1000, 60, 'the reader to go on', every=1)
+    reader.kill()
+    reader.wait(60)
+    node.disks[0].ask('go')
 
 
 def flush_covers_all(lab, node, other):
@@ -73,10 +91,7 @@ def run(lab):
         expect('leaders after balance', leaders(n3), [3, 3])
 
         lab.say("the owner's disk hangs, and the other copies answer its reads")
-        oracle.verify(n3)
-        n3.disks[0].ask('stall')
-        oracle.verify(n3)
-        n3.disks[0].ask('go')
+        hangs_with_full_queue(lab, n3, oracle)
     _shards.await_copies(lab, n1)
 
     lab.say('the cache')
