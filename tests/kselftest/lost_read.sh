@@ -33,6 +33,8 @@ soon "a reader waits for a lost request" waits
 kill -KILL $killed
 ended() { ! kill -0 $killed; }
 soon "it can be killed" ended
+noticed() { raftblk status vol | grep -q "has not answered for"; }
+soon "the disk counts as hanging, although its other blocks can be read" noticed
 fails "another one gets an error" "Input/output error" look 1025
 check "down, although the disk still has the requests" raftblk down vol
 check "the device is gone" test ! -e "$BD"

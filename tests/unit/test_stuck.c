@@ -276,6 +276,37 @@ REPLICA_TEST(direct_reads_hang, "the disk hangs while there are only direct read
 	check(leader() == W1);
 }
 
+/* Let time pass while one direct read does not end, and each test read ends with @status. */
+static void pass_testing(u32 seconds, u64 ended, int status)
+{
+	while (seconds--) {
+		raftblk_replica_direct_reads(&W1->rep, now, 1, ended);
+		if (now >= raftblk_replica_test_read_due(&W1->rep))
+			raftblk_replica_test_read_done(&W1->rep, now, status);
+		pass(1000);
+	}
+}
+
+REPLICA_TEST(direct_read_starves, "a disk that answers test reads does not hang, for a minute")
+{
+	start_idle();
+	check(raftblk_replica_test_read_due(&W1->rep) == RAFTBLK_NEVER);
+	pass_testing(50, 0, 0);
+	pass_testing(50, 1, 0);
+	check(leader() == W1 && !events(W1, RAFTBLK_EVENT_DISK_STUCK));
+	pass_testing(30, 1, 0);
+	check(events(W1, RAFTBLK_EVENT_DISK_STUCK) == 1);
+	check(leader() && leader() != W1);
+}
+
+REPLICA_TEST(direct_read_test_fails, "a test read that fails does not speak for the disk")
+{
+	start_idle();
+	pass_testing(7, 0, -EIO);
+	check(events(W1, RAFTBLK_EVENT_DISK_STUCK) == 1);
+	check(raftblk_replica_test_read_due(&W1->rep) == RAFTBLK_NEVER);
+}
+
 /* Let time pass while each write of term and vote takes @write_ms on the members from @first on. */
 static void pass_slowly(u32 first, u32 ms, u32 write_ms)
 {

@@ -355,6 +355,12 @@ void raftblk_replica_read_done(struct raftblk_replica *rep, u64 now,
  * Call this regularly, because the replica uses it to check whether the disk answers.
  */
 void raftblk_replica_direct_reads(struct raftblk_replica *rep, u64 now, u32 busy, u64 ended);
+/*
+ * Such a read may never have reached the disk, because its task gets no processor.  Return when the
+ * caller should test the disk with a read of its own, or RAFTBLK_NEVER.  One test runs at a time.
+ */
+u64 raftblk_replica_test_read_due(const struct raftblk_replica *rep);
+void raftblk_replica_test_read_done(struct raftblk_replica *rep, u64 now, int status);
 void raftblk_replica_vmap_written(struct raftblk_replica *rep, u64 now, int status);
 /* @buf has RAFTBLK_META_BYTES. */
 void raftblk_replica_places_encode(struct raftblk_replica *rep, u32 block, void *buf);

@@ -51,6 +51,8 @@ struct raftblk_published_gate {
  *	there, or a slot was freed.  A direct read during which this changes is done again
  * @direct_begun: number of direct reads that are in flight or have succeeded
  * @direct_reads, @direct_read_bytes: number and size of direct reads that have succeeded
+ * @direct_sector: where the last direct read began, on the lower device
+ * @testing: a test read is in flight; only the worker uses this
  * @readers: keeps the lower device open for direct reads; @unread is completed after the last one
  * @read_queue: submits direct reads for tasks that must not wait.  It is the copy's own, because it
  *	hangs with the disk.  It needs no rescuer: a shard's client takes over a read that is late,
@@ -87,6 +89,7 @@ struct raftblk_copy {
 	unsigned long disk_waits;
 	unsigned long log_waits;
 	bool log_failed;
+	bool testing;
 	u64 reads_wait;
 
 	struct raftblk_published_gate gate;
@@ -94,6 +97,7 @@ struct raftblk_copy {
 	atomic64_t direct_begun ____cacheline_aligned_in_smp;
 	atomic64_t direct_reads;
 	atomic64_t direct_read_bytes;
+	atomic64_t direct_sector;
 
 	struct raftblk_replica replica ____cacheline_aligned_in_smp;
 	char paths[];

@@ -31,6 +31,7 @@ static bool pass_submit(struct raftblk_pass *pass, struct bio *bio, bio_end_io_t
 	if (!raftblk_lower_remap_read(pass->copy, bio))
 		return false;
 	bio->bi_end_io = ended;
+	atomic64_set(&pass->copy->direct_sector, bio->bi_iter.bi_sector);
 	atomic64_inc(&pass->copy->direct_begun);
 	pass->bio = bio;
 	if (pass->copy->grp.shard || (bio->bi_opf & REQ_NOWAIT && !bdev_nowait(bio->bi_bdev)))

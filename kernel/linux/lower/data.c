@@ -477,10 +477,26 @@ void raftblk_lower_read(struct raftblk_copy *copy, struct raftblk_req *req, stru
 	raftblk_io_end(io);
 }
 
+/* Read where the last direct read began, because only a part of the device may hang. */
+void raftblk_lower_test_read(struct raftblk_copy *copy)
+{
+	struct raftblk_lower *lower = copy->lower;
+
+	copy->testing = true;
+	raftblk_io_begin(lower, &lower->test.io, RAFTBLK_ACT_READ);
+	raftblk_buf_submit(&lower->test.io, REQ_OP_READ, atomic64_read(&copy->direct_sector),
+			   lower->test.buf, copy->grp.super.block_size);
+}
+
 static void read_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_read_io *read = container_of(io, struct raftblk_read_io, io);
 
+	if (unlikely(io == &copy->lower->test.io)) {
+		copy->testing = false;
+		raftblk_replica_test_read_done(&copy->replica, raftblk_now(), io->status);
+		return;
+	}
 	list_del(&read->link);
 	raftblk_replica_read_done(&copy->replica, raftblk_now(), read->req, io->status);
 	if (read->free)

@@ -34,6 +34,7 @@ static int lower_alloc(struct raftblk_lower *lower)
 	lower->meta[RAFTBLK_ACT_CKPT_WRITE].buf = *buf++;
 	lower->mark.buf = *buf++;
 	lower->probe.buf = *buf++;
+	lower->test.buf = *buf++;
 	for (i = 0; i < RAFTBLK_LOG_WRITES; i++)
 		lower->log[i].header = *buf++;
 	for (i = 0; i < RAFTBLK_REPAIR_LOOKS; i++)

@@ -142,6 +142,8 @@ struct block_device *raftblk_lower_bdev(struct raftblk_copy *copy);
  * Return false if the worker has to do the read.
  */
 bool raftblk_lower_remap_read(struct raftblk_copy *copy, struct bio *bio);
+/* Worker only: see raftblk_replica_test_read_due(). */
+void raftblk_lower_test_read(struct raftblk_copy *copy);
 
 /* Worker only: an operation's I/O has ended.  Begin its next step, or tell the replica. */
 void raftblk_lower_ended(struct raftblk_copy *copy, struct raftblk_io *io);

@@ -223,7 +223,8 @@ enum raftblk_bio_kind {
  *	replica never needs more than there are, so the worker need not check for an empty list
  * @starved: operations that wait for memory for their data, newest first
  * @buf: buffers of RAFTBLK_META_BYTES: one for each element of @log, @map and @repair, two for
- *	those elements of @meta that write slots, and one each for @mark and @probe
+ *	those elements of @meta that write slots, and one each for @mark, @probe and @test
+ * @test: see raftblk_lower_test_read()
  * @sections: RAFTBLK_SECTIONS_BYTES for the sections of the checkpoint that is being written
  * @super_lock: held while a superblock is read, changed and written; never taken by the worker
  * @meta: memory for each kind of operation of which only one is in progress at a time
@@ -258,7 +259,7 @@ struct raftblk_lower {
 	struct llist_head apply_free;
 	struct llist_head map_free;
 	struct llist_head starved;
-	void *buf[RAFTBLK_LOG_WRITES + 4 + RAFTBLK_VMAP_WRITES + RAFTBLK_REPAIR_LOOKS];
+	void *buf[RAFTBLK_LOG_WRITES + 5 + RAFTBLK_VMAP_WRITES + RAFTBLK_REPAIR_LOOKS];
 	void *sections;
 	struct mutex super_lock;	/* see above */
 	struct raftblk_log_io log[RAFTBLK_LOG_WRITES];	/* by id, as in struct raftblk_log */
@@ -275,6 +276,7 @@ struct raftblk_lower {
 	struct raftblk_mark_op mark;
 	struct raftblk_scrub_op scrub;
 	struct raftblk_probe probe;
+	struct raftblk_meta_io test;
 	atomic_t inject[RAFTBLK_ACTION_TYPES];
 	atomic_t inject_no_memory;
 };

@@ -29,17 +29,26 @@
 
 /* In the worker */
 
+static u64 test_read_due(struct raftblk_copy *copy)
+{
+	if (copy->testing || raftblk_group_is_stopped(&copy->grp))
+		return RAFTBLK_NEVER;
+	return raftblk_replica_test_read_due(&copy->replica);
+}
+
 static void watch_direct_reads(struct raftblk_copy *copy)
 {
 	const struct raftblk_disk_watch *w = &copy->replica.disk.direct;
 	u64 ended = atomic64_read(&copy->direct_reads);
-	u64 begun;
+	u64 begun, now = raftblk_now();
 
 	/* Read the number of ended reads first, so that it never exceeds that of begun ones. */
 	smp_rmb();
 	begun = atomic64_read(&copy->direct_begun);
-	raftblk_replica_direct_reads(&copy->replica, raftblk_now(), begun - ended, ended);
+	raftblk_replica_direct_reads(&copy->replica, now, begun - ended, ended);
 	WRITE_ONCE(copy->reads_wait, w->busy ? w->moved_at : 0);
+	if (unlikely(now >= test_read_due(copy)))
+		raftblk_lower_test_read(copy);
 }
 
 /* Should the copy give up the payloads that it only keeps in case a peer needs them? */
@@ -90,7 +99,7 @@ static u64 copy_deadline(struct raftblk_group *grp, u64 now)
 {
 	struct raftblk_copy *copy = raftblk_copy_of(grp);
 	struct raftblk_replica *rep = &copy->replica;
-	u64 deadline = raftblk_replica_deadline(rep);
+	u64 deadline = min(raftblk_replica_deadline(rep), test_read_due(copy));
 
 	WRITE_ONCE(grp->gather, raftblk_replica_gather(rep));
 	if (grp->gather || raftblk_group_is_stopped(grp))

@@ -9,6 +9,9 @@
  */
 #include "common.h"
 
+/* A disk may lose one read, and answer all others.  So test reads speak for it only so often. */
+#define TEST_READS	60
+
 /* Return when the disk will count as hanging, unless an operation of this kind ends before. */
 static u64 disk_due(const struct raftblk_replica *rep, const struct raftblk_disk_watch *w)
 {
@@ -112,12 +115,32 @@ void raftblk_replica_direct_reads(struct raftblk_replica *rep, u64 now, u32 busy
 {
 	struct raftblk_disk_watch *w = &rep->disk.direct;
 
-	if (!w->busy || busy < w->busy || ended != rep->disk.direct_ended)
+	if (!w->busy || busy < w->busy || ended != rep->disk.direct_ended) {
 		w->moved_at = now;
+		rep->disk.test_reads = 0;
+	}
 	if (w->busy != busy)
 		raftblk_replica_wake(rep, now);
 	w->busy = busy;
 	rep->disk.direct_ended = ended;
+}
+
+u64 raftblk_replica_test_read_due(const struct raftblk_replica *rep)
+{
+	if (!rep->disk.direct.busy || rep->disk.test_reads >= TEST_READS || rep->fault)
+		return RAFTBLK_NEVER;
+	return rep->disk.direct.moved_at + rep->raft.params.election_ns;
+}
+
+void raftblk_replica_test_read_done(struct raftblk_replica *rep, u64 now, int status)
+{
+	raftblk_replica_wake(rep, now);
+	if (status) {
+		rep->disk.test_reads = TEST_READS;
+		return;
+	}
+	rep->disk.test_reads++;
+	rep->disk.direct.moved_at = now;
 }
 
 void raftblk_replica_disk_moves(struct raftblk_replica *rep, u64 now)

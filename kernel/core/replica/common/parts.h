@@ -101,6 +101,7 @@ struct raftblk_disk_watch {
  * struct raftblk_disk - does the lower device answer?
  * @reads: users' reads that the replica has handed out
  * @direct: users' reads that went straight to the disk; @direct_ended of them have ended
+ * @test_reads: how many have ended since one of @direct did, see raftblk_replica_test_read_due()
  * @others: everything else that I/O waits for
  * @log, @applies, @checkpoint: parts of @others, each of which can hang while the rest goes on
  * @loads: reads of the log.  Most are for other members, so they do not count among @others
@@ -115,6 +116,7 @@ struct raftblk_disk {
 	struct raftblk_disk_watch loads;
 	struct raftblk_disk_watch direct;
 	u64 direct_ended;
+	u32 test_reads;
 	u64 stuck_since;
 };
 
