@@ -394,7 +394,7 @@ static void listener_close(struct raftblk_listener *l)
 	sk->sk_data_ready = l->saved_data_ready;
 	write_unlock_bh(&sk->sk_callback_lock);
 	cancel_delayed_work_sync(&l->accept);
-	raftblk_sock_unlisten(l->sock);
+	sock_release(l->sock);
 	raftblk_sockset_close(&l->pending);
 	destroy_workqueue(l->queue);
 	kfree(l);

@@ -88,6 +88,8 @@ int raftblk_net_start(struct raftblk_group *grp, struct netlink_ext_ack *extack)
 			return err;
 		}
 	}
+	/* The kernel heeds SOCK_MEMALLOC only while somebody holds this key; see sock_open(). */
+	static_branch_inc(&memalloc_socks_key);
 	grp->net = net;
 	return 0;
 }
@@ -138,6 +140,7 @@ void raftblk_net_stop(struct raftblk_group *grp)
 		raftblk_dial_stop(&net->link[i].dial[RAFTBLK_CONN_DATA]);
 	}
 	net_close_all(net);
+	static_branch_dec(&memalloc_socks_key);
 	grp->net = NULL;
 	raftblk_net_put(net);
 }

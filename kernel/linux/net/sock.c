@@ -282,8 +282,6 @@ int raftblk_sock_listen(const struct raftblk_addr *addr, struct socket **out)
 	err = sock_open(addr->family, &sock);
 	if (err)
 		return err;
-	/* The kernel checks for SOCK_MEMALLOC only between this call and sk_clear_memalloc(). */
-	sk_set_memalloc(sock->sk);
 	sock_set_reuseaddr(sock->sk);
 	/* Do not accept IPv4 here, because IPv4 addresses get a listening socket of their own. */
 	if (addr->family == 6)
@@ -292,22 +290,11 @@ int raftblk_sock_listen(const struct raftblk_addr *addr, struct socket **out)
 	if (!err)
 		err = kernel_listen(sock, LISTEN_BACKLOG);
 	if (err) {
-		raftblk_sock_unlisten(sock);
+		sock_release(sock);
 		return err;
 	}
 	*out = sock;
 	return 0;
-}
-
-void raftblk_sock_unlisten(struct socket *sock)
-{
-	struct sock *sk = sock->sk;
-
-	/* Clear SOCK_MEMALLOC only after the release, when no packets come, see sock_open(). */
-	sock_hold(sk);
-	sock_release(sock);
-	sk_clear_memalloc(sk);
-	sock_put(sk);
 }
 
 static int short_error(int ret, unsigned long deadline)

@@ -40,9 +40,6 @@ int raftblk_sock_connect(struct socket *sock, const struct raftblk_addr *remote,
 /* Bind and listen.  Return 0 or -errno.  May sleep. */
 int raftblk_sock_listen(const struct raftblk_addr *addr, struct socket **out);
 
-/* Release a listening socket.  May sleep. */
-void raftblk_sock_unlisten(struct socket *sock);
-
 /* Set the options of a new socket before the first byte is sent. */
 void raftblk_sock_prepare(struct socket *sock);
 
