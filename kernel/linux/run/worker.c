@@ -237,10 +237,9 @@ static int worker_fn(void *data)
 
 	while (!worker_finished(grp)) {
 		test_and_clear_bit(RAFTBLK_GRP_KICKED, &grp->flags);
-		if (worker_round(grp))
-			cond_resched();
-		else
+		if (!worker_round(grp))
 			worker_sleep(grp);
+		cond_resched();		/* others may kick so often that it never sleeps */
 	}
 	run_tasks(grp, true);
 	while (carry_out_all(grp))
