@@ -19,7 +19,7 @@
 
 #define PART_PREFIX	".raftblk-part-"
 #define LOCK_NAME	".raftblk-lock"
-#define LOCK_SECONDS	3600U			/* --every waits for a period, but at least so long */
+#define LOCK_SECONDS	3600U			/* --every waits for a period, or at least this */
 #define FIRST_MONDAY	(4 * 24 * 3600)		/* of 1970 */
 
 /* ---- the directory ---- */
