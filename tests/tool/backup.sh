@@ -223,7 +223,7 @@ MANUAL=$TOP/Documentation/backup.md
 from_manual()
 {
 	sed -n '/^    n2# cd \/backup/,/^$/p' "$MANUAL" |
-		sed 's/^    n2# //; s|/backup/vol0|DIR|; s/0010/0002/g; s|/dev/raftblk/vol0|DEVICE|'
+		sed 's/^    n2# //; s|/backup/vol0|DIR|; s/0010/0002/g; s|/dev/raftblk/restored|DEVICE|'
 }
 from_help() { "$RAFTBLK" backup --help | sed -n '/^    cd DIR/,/^$/p'; }
 restore()	# restore FROM [WORD...]: the words come before the shell

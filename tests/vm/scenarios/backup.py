@@ -219,7 +219,8 @@ def restore(lab, volume):
     give(lab, n2)
     for at in range(0, len(volume.data), 8 * MIB):
         volume.node.run(f'yes | dd of={DEVICE} bs=4k count=1 seek={at // 4096} oflag=direct')
-    follow(lab, 'backup.md', 'Restore without raftblk', adapt=unattended)
+    follow(lab, 'backup.md', 'Restore without raftblk',
+           adapt=lambda command: command.replace('restored', VOLUME))
     volume.data = volume.tenth
     expect('the restored volume', volume.node.run(f'md5sum <{DEVICE}', timeout=300).out.split()[0],
            hashlib.md5(volume.data).hexdigest())
