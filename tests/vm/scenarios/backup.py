@@ -15,7 +15,6 @@ from rblab import thin
 from rblab.oracle import Oracle
 
 import _pool
-from _adopt import unattended
 from _common import DEVICE, VOLUME, caught_up, each, expect, leader, shell_refused, voters
 from _page import follow
 from _shards import logical_volumes
