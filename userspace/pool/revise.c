@@ -55,6 +55,9 @@ static void note_copy(struct pool_volume *v, const struct sight *s, const struct
 	p->founds &= !copy;
 	if (copy)
 		return;
+	/* If the snapshot here is of no use, this machine fetches the data from the others. */
+	if (v->state == VOLUME_READY && !p->drafted && memory_has_refused(m, v->uuid, s->now))
+		p->founds = false;
 	if (v->state == VOLUME_DELETED || (!p->wanted && p->seen == SEEN_ABSENT))
 		volume_place_remove(v, p);
 	else if (memory_has_refused(m, v->uuid, s->now))
