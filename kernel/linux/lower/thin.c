@@ -19,11 +19,15 @@
 /* It is faster to read this much than to mark it. */
 #define FEW_SECTORS	(SZ_256K >> SECTOR_SHIFT)
 
-void raftblk_thin_piece(struct block_device *bdev, u64 sector, u64 left,
-			struct raftblk_thin_piece *piece)
+/* The longest discard of dm-thin: up to Linux 6.3, and from 6.4 on. */
+#define OLD_LIMIT_SECTORS	(SZ_16G >> SECTOR_SHIFT)
+#define NEW_LIMIT_BLOCKS	1024
+
+/* @most: the longest discard, in sectors */
+static void piece_within(struct block_device *bdev, u32 most, u64 sector, u64 left,
+			 struct raftblk_thin_piece *piece)
 {
 	u32 block = bdev_discard_granularity(bdev) >> SECTOR_SHIFT;
-	u32 most = bdev_max_discard_sectors(bdev);
 	u32 into, n = min_t(u64, left, RAFTBLK_RANGE_MAX_SECTORS);
 
 	*piece = (struct raftblk_thin_piece){ .nsect = n };
@@ -42,6 +46,12 @@ void raftblk_thin_piece(struct block_device *bdev, u64 sector, u64 left,
 	piece->discard = true;
 	if (piece->nsect > FEW_SECTORS)
 		piece->mark = sector + piece->nsect - block;
+}
+
+void raftblk_thin_piece(struct block_device *bdev, u64 sector, u64 left,
+			struct raftblk_thin_piece *piece)
+{
+	piece_within(bdev, bdev_max_discard_sectors(bdev), sector, left, piece);
 }
 
 /* The mark is made of the disk's UUID, so that no data of a user is taken for it. */
@@ -81,7 +91,7 @@ static int mark_remove(struct raftblk_copy *copy, u64 sector, void *buf)
  * The checkpoint's place map is the one that the discard has used, because nothing is applied to a
  * unit before a checkpoint has its last switch.
  */
-int raftblk_thin_unmark(struct raftblk_copy *copy, void *buf)
+static int unmark_within(struct raftblk_copy *copy, u32 most, void *buf)
 {
 	struct raftblk_replica *rep = &copy->replica;
 	const struct raftblk_entry *e;
@@ -90,18 +100,34 @@ int raftblk_thin_unmark(struct raftblk_copy *copy, void *buf)
 	u64 index, done;
 	int err = 0;
 
-	if (!copy->thin || raftblk_group_is_witness(&copy->grp))
-		return 0;
 	for (index = rep->applied.index + 1; index <= rep->log.last && !err; index++) {
 		e = raftblk_log_entry(&rep->log, index);
 		for (done = 0; e->op == RAFTBLK_OP_DISCARD && done < e->nsect && !err;
 		     done += piece.nsect) {
 			run = raftblk_places_find(&copy->places, e->sector + done, e->nsect - done);
-			raftblk_thin_piece(copy->lower->main.bdev, run.sector, run.nsect, &piece);
+			piece_within(copy->lower->main.bdev, most, run.sector, run.nsect, &piece);
 			if (piece.mark)
 				err = mark_remove(copy, piece.mark, buf);
 		}
 	}
+	return err;
+}
+
+/* The machine may have run another kernel then, with which the marks have other places. */
+int raftblk_thin_unmark(struct raftblk_copy *copy, void *buf)
+{
+	struct block_device *bdev = copy->lower->main.bdev;
+	u32 block = bdev_discard_granularity(bdev) >> SECTOR_SHIFT;
+	u32 most[] = {
+		bdev_max_discard_sectors(bdev), OLD_LIMIT_SECTORS, NEW_LIMIT_BLOCKS * block
+	};
+	int i, err = 0;
+
+	if (!copy->thin || raftblk_group_is_witness(&copy->grp))
+		return 0;
+	for (i = 0; i < ARRAY_SIZE(most) && !err; i++)
+		if (!i || most[i] != most[0])
+			err = unmark_within(copy, most[i], buf);
 	return err;
 }
 

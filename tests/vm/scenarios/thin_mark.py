@@ -37,18 +37,21 @@ def run(lab):
 
     lab.say('the discard has come as far as its mark')
     n2.run(f'echo 1 > /sys/kernel/debug/raftblk/{VOLUME}/inject/apply')
-    n1.run(f'blkdiscard -f -o {64 * MIB} -l {4 * MIB} {DEVICE}')
+    n1.run(f'blkdiscard -f -o {54 * MIB} -l {8 * MIB} {DEVICE}')
     lab.wait(lambda: n2.status(VOLUME).get('fault'), 60, 'n2 to stop')
     n2.raftblk('down', VOLUME)
     start = int(n2.run(f"raftblk dump {THIN} --json | grep -m1 data_start | tr -dc 0-9").out) * 512
-    place = start + 68 * MIB - POOL_BLOCK
+    # From Linux 6.4 on, a piece also ends after each 1,024 blocks.  Either kernel may have run.
+    ends = (1024 * POOL_BLOCK, start + 62 * MIB)
+    expect('the discard has two pieces there', start + 55 * MIB <= ends[0] < ends[1])
     n2.run(f'''set -e; dd if={THIN} of=/tmp/uuid bs=16 skip={INCARNATION_AT // 16} count=1
-        for i in $(seq 256); do cat /tmp/uuid; done > /tmp/mark
-        dd if=/tmp/mark of={THIN} bs=4096 seek={place // 4096} oflag=direct''')
+        for i in $(seq 256); do cat /tmp/uuid; done > /tmp/mark''')
+    for end in ends:
+        n2.run(f'dd if=/tmp/mark of={THIN} bs=4096 seek={(end - POOL_BLOCK) // 4096} oflag=direct')
 
     n1.run(f'dd if=/dev/urandom of={DEVICE} bs=256k count=64 oflag=direct', timeout=120)
     up(n2, THIN)
     lab.wait(lambda: n2.status(VOLUME)['stats']['fetches'], 60, 'n2 to begin catching up')
     lab.wait(lambda: not n2.status(VOLUME).get('catchup'), 120, 'n2 to be complete')
-    left = n2.run(f"dd if={DEVICE} bs=1M skip=64 count=4 iflag=direct | tr -d '\\0' | wc -c")
+    left = n2.run(f"dd if={DEVICE} bs=1M skip=54 count=8 iflag=direct | tr -d '\\0' | wc -c")
     expect('bytes that are not zero', int(left.out), 0)
