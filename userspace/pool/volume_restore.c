@@ -37,16 +37,48 @@ struct restoration {
 	struct pool_snapshot snap;
 };
 
+/* The data may have taken hours, so it stays. */
+static void tell_how_to_finish(const struct restoration *r, bool has_snapshot)
+{
+	const char *pool = r->p->name;
+	const char *snap = FORMAT("%s/%s@%s", pool, r->staging.name, r->snap.name);
+
+	fprintf(stderr, "%s/%s has all data, and stays. To finish the restore:\n", pool, r->staging.name);
+	if (!has_snapshot)
+		fprintf(stderr, "  raftblk snapshot create %s &&\n", snap);
+	fprintf(stderr, "  raftblk create %s/%s --from %s --copies %u &&\n"
+		"  raftblk snapshot delete %s &&\n"
+		"  raftblk delete %s/%s\n", pool, r->wanted->name, snap, r->wanted->copies, snap, pool,
+		r->staging.name);
+}
+
 /* ---- before anything is made ---- */
+
+/* A name that is cut ends with a hash, so that it stays apart from others. */
+static void name_staging(char staging[RAFTBLK_NAME_LEN], const char *name)
+{
+	char sum[SINK_SUM_TEXT];
+
+	sink_sum(name, strlen(name), sum);
+	if (snprintf(staging, RAFTBLK_NAME_LEN, STAGING_PREFIX "%s", name) >= RAFTBLK_NAME_LEN)
+		snprintf(staging, RAFTBLK_NAME_LEN, STAGING_PREFIX "%.12s-%.8s", name, sum);
+}
 
 static int check_names(const struct restoration *r)
 {
 	const struct pool *p = r->p;
 	const char *name = r->wanted->name, *staging = r->staging.name;
+	const struct pool_snapshot *snap = snapshot_named(p->catalog, staging, r->snap.name);
 
 	if (catalog_named(p->catalog, name))
 		return fail(REFUSED(EXISTS), "the pool '%s' has a volume '%s' already, and a restore overwrites "
 			    "none; choose another name", p->name, name);
+	if (snap && snap->state == SNAPSHOT_GOOD) {
+		fail(REFUSED(IN_PROGRESS), "an earlier restore to %s/%s is in its last step, or has broken off "
+		     "there", p->name, name);
+		tell_how_to_finish(r, true);
+		return EXIT_ERROR;
+	}
 	if (catalog_named(p->catalog, staging))
 		return fail(REFUSED(IN_PROGRESS), "%s/%s exists, so another restore runs, or has broken off. If "
 			    "none runs, 'raftblk delete %s/%s' makes way", p->name, staging, p->name, staging);
@@ -69,8 +101,8 @@ static int check_room(const struct restoration *r, const struct pool_volume *v)
 			return fail(REFUSED(NO_ROOM), "%s/%s needs up to %s, but the thin pool of %s has %s and is "
 				    "%u %% full. Make room, or name other machines with --on. --force tries "
 				    "anyway; if the thin pool runs full, all copies in it stop", p->name, v->name,
-				    SIZE_TEXT(bytes), pool_host(p, m->id), SIZE_TEXT(m->space.bytes),
-				    m->space.data);
+				    SIZE_TEXT(bytes), pool_host(p, m->id),
+				    SIZE_TEXT(m->space.bytes), m->space.data);
 	}
 	return EXIT_OK;
 }
@@ -156,21 +188,6 @@ static int make_clone(const struct restoration *r)
 	return pooled_create(r->p, &v, &(struct placement){ }, true);
 }
 
-/* The data may have taken hours, so it stays. */
-static void tell_how_to_finish(const struct restoration *r)
-{
-	const char *pool = r->p->name;
-	const char *snap = FORMAT("%s/%s@%s", pool, r->staging.name, r->snap.name);
-
-	fprintf(stderr, "%s/%s has all data, and stays. To finish the restore:\n", pool, r->staging.name);
-	if (r->snap.state != SNAPSHOT_GOOD)
-		fprintf(stderr, "  raftblk snapshot create %s &&\n", snap);
-	fprintf(stderr, "  raftblk create %s/%s --from %s --copies %u &&\n"
-		"  raftblk snapshot delete %s &&\n"
-		"  raftblk delete %s/%s\n", pool, r->wanted->name, snap, r->wanted->copies, snap, pool,
-		r->staging.name);
-}
-
 static int run(struct restoration *r)
 {
 	int ret = pooled_make(r->p, &r->staging, r->where, true);
@@ -182,7 +199,7 @@ static int run(struct restoration *r)
 	if (!ret)
 		return delete_staging(r);
 	if (r->filled)
-		tell_how_to_finish(r);
+		tell_how_to_finish(r, r->snap.state == SNAPSHOT_GOOD);
 	else if (!delete_staging(r))
 		fputs("Nothing was restored, and nothing is left in the pool.\n", stderr);
 	return ret;
@@ -194,9 +211,8 @@ int pooled_restore(struct pool *p, const struct restore *from, const struct pool
 	struct restoration r = { p, from, v, where, .staging = *v, .snap.name = "complete" };
 	int ret;
 
-	strcpy(r.staging.name, STAGING_PREFIX);
-	text_add(r.staging.name, sizeof(r.staging.name), "%s", v->name);
-	/* The check of the files may take hours.  So look at the pool before it, and again after. */
+	name_staging(r.staging.name, v->name);
+	/* Reading the files may take hours, so check the pool before and after. */
 	ret = check_pool(&r, force) ?: restore_check(from) ?: check_pool(&r, force);
 	if (ret)
 		return ret;
