@@ -46,7 +46,7 @@ class Lab:
     benchmark, and a processor for measuring time), counted (the machines are
     emulated, and Node.instructions() works), slow (10: time passes ten times slower
     in the machines, so that an emulated processor seems as fast as a real one; without
-    effect under KVM; at least 2 in a short run and 4 on the debug kernel, unless it is given
+    effect under KVM; at least 2 in a short run and 8 on the debug kernel, unless it is given
     as 1), append (more for the kernel's command line), short (repeat less),
     cpu (the processor to emulate), wrapper (words before QEMU's command line),
     lifetime (seconds after which it is ended), daemon (lives on when the process that
@@ -150,7 +150,7 @@ class Lab:
         """The module has its usual time-outs, also on a slow kernel, and beside other tests."""
         if self.options.get('slow') == 1:
             return 1
-        return 4 if self.kernel.debug else 2 if self.about['short'] else 1
+        return 8 if self.kernel.debug else 2 if self.about['short'] else 1
 
     def _claim(self, patience=10.0):
         """Two processes must not bring up the same lab: ours until we end.
@@ -403,7 +403,9 @@ class Lab:
         """Call condition until it gives something true; return that.
 
         Questions keep an emulated machine busy, so by default they become rarer with time.
+        On the debug kernel, each takes seconds, so the pauses follow the machines' clock.
         """
+        stretch = self.about['slow'] if self.kernel.debug else 1
         timeout *= self.patience()
         begun = time.monotonic()
         while True:
@@ -413,7 +415,7 @@ class Lab:
             waited = time.monotonic() - begun
             if waited > timeout:
                 raise TimedOut(f'{what} did not come true in {timeout} s')
-            time.sleep(min(0.05 + waited / 4, 1) if every is None else every)
+            time.sleep(min(0.05 + waited / 4, stretch) if every is None else every * stretch)
 
     def say(self, text):
         """Tell what the test is about to do."""

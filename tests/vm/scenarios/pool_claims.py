@@ -12,7 +12,9 @@ LAB = {'nodes': 6, 'disk': '256M', 'extra_disks': {'debian': 'system'}, 'slow': 
 TIMEOUT = 1500
 LONG = True
 
-CLAIMS = 12
+
+def claims(lab):
+    return lab.times(12, 4)
 
 
 def start_driver(node):
@@ -25,10 +27,10 @@ def start_driver(node):
 
 
 def expect_even(lab, nodes):
-    _pool.await_whole(lab, nodes[0], CLAIMS)
+    _pool.await_whole(lab, nodes[0], claims(lab))
     counts = [len(_pool.copies(node)) for node in nodes]
     lab.say(f'copies on each machine: {counts}')
-    expect('copies in all', sum(counts), 3 * CLAIMS)
+    expect('copies in all', sum(counts), 3 * claims(lab))
     expect('they differ by 2 at most', max(counts) - min(counts) <= 2)
 
 
@@ -36,7 +38,7 @@ def run(lab):
     *five, sixth = lab
     n1 = _pool.form(lab, range(1, 6))
     driver = start_driver(n1)
-    for number in range(CLAIMS):
+    for number in range(claims(lab)):
         lab.say(driver.create(f'claim{number}', capability=RAW)['volume_id'])
     expect_even(lab, five)
     _pool.prepare(lab, [sixth])
