@@ -45,7 +45,8 @@ void raftblk_shards_list(struct raftblk_group *grp, bool listed)
 
 	spin_lock(&vol->lock);
 	if (listed || all[grp->shard - 1] == grp)
-		all[grp->shard - 1] = listed ? grp : NULL;
+		/* Pairs with raftblk_shards_borrow(). */
+		smp_store_release(&all[grp->shard - 1], listed ? grp : NULL);
 	spin_unlock(&vol->lock);
 	raftblk_group_kick(grp);
 }
@@ -67,14 +68,14 @@ struct raftblk_group *raftblk_shards_find(struct raftblk_volume *vol, u32 shard,
 struct raftblk_copy *raftblk_shards_borrow(struct raftblk_volume *vol, u32 shard, u64 *epoch)
 {
 	struct raftblk_copy *copy = NULL;
+	struct raftblk_group *grp;
 
-	spin_lock(&vol->lock);
-	*epoch = raftblk_device_epoch(&vol->device);
-	if (*epoch && vol->copy[shard - 1]) {
-		copy = raftblk_copy_of(vol->copy[shard - 1]);
-		percpu_ref_get(&copy->readers);
-	}
-	spin_unlock(&vol->lock);
+	*epoch = atomic64_read_acquire(&vol->epoch);	/* pairs with device_unlock() */
+	rcu_read_lock();
+	grp = smp_load_acquire(&vol->copy[shard - 1]);	/* pairs with raftblk_shards_list() */
+	if (*epoch && grp && percpu_ref_tryget_live(&raftblk_copy_of(grp)->readers))
+		copy = raftblk_copy_of(grp);
+	rcu_read_unlock();
 	return copy;
 }
 
@@ -113,6 +114,8 @@ static void device_unlock(struct raftblk_volume *vol, u32 news)
 {
 	bool changed = vol->device.news != news;
 
+	if (changed)
+		atomic64_set_release(&vol->epoch, raftblk_device_epoch(&vol->device));
 	spin_unlock(&vol->lock);
 	if (!changed)
 		return;

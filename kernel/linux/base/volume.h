@@ -35,13 +35,14 @@ struct raftblk_writeback;
  * @cache_lock: protects @cache.  No other lock is taken under it
  * @admin: held while a copy comes into @copy or a volume into @lent, while a bare copy gets its
  *	device, while the device moves, and while the root begins to go down
+ * @epoch: raftblk_device_epoch(), for reads.  It changes under @lock
  * @lock: protects the fields below.  No other lock of the module is taken under it
  * @device: the right to write to all shards, see device.h
  * @opener: waits while @device is opening
  * @led: bit i: shard i + 1 has had a leader
  * @lent: of a pool: its volumes on this machine
  * @client, @copy: by the shard's number - 1, or NULL.  While the disk takes requests, @client does
- *	not change and needs no lock
+ *	not change and needs no lock.  Reads look at @copy under RCU
  */
 struct raftblk_volume {
 	struct raftblk_group *root;
@@ -55,6 +56,7 @@ struct raftblk_volume {
 	struct raftblk_group *heir;
 	u32 minor;
 	u32 shards;
+	atomic64_t epoch;
 	struct raftblk_writeback *cache;
 	spinlock_t cache_lock;	/* see above */
 	struct mutex admin;	/* see above */

@@ -14,6 +14,13 @@
 #include "../base/task.h"
 #include "../lower/lower.h"
 
+#define RAFTBLK_LOOK_LISTS	64
+
+struct raftblk_looks {
+	spinlock_t lock;	/* protects @list; taken from any context */
+	struct list_head list;
+} ____cacheline_aligned_in_smp;
+
 /**
  * struct raftblk_gendisk - the disk of a volume
  * @gd: referenced until raftblk_blk_put(); openers may keep it longer
@@ -34,8 +41,7 @@
  * @changed: work that tells userspace to look at the disk again
  * @size: the size that userspace was last told; only the work @changed uses it
  * @upgraded: work that ends a session which only readers have kept
- * @looks: reads into separate pages whose readers have no answer yet, see look.c
- * @looks_lock: protects @looks; taken from any context
+ * @looks: reads into separate pages whose readers have no answer yet, by processor; see look.c
  * @looks_late: work that ends those of @looks that have waited for too long
  */
 struct raftblk_gendisk {
@@ -55,8 +61,7 @@ struct raftblk_gendisk {
 	struct work_struct changed;
 	sector_t size;
 	struct work_struct upgraded;
-	struct list_head looks;
-	spinlock_t looks_lock;
+	struct raftblk_looks looks[RAFTBLK_LOOK_LISTS];
 	struct delayed_work looks_late;
 };
 
@@ -79,25 +84,30 @@ void raftblk_cache_down(struct raftblk_volume *vol);
 
 /**
  * struct raftblk_look - a read that may end before the disk has answered
- * @link: in @disk->looks until the reader gets its answer
+ * @link: in @looks until the reader gets its answer
  * @disk: the device that is read
  * @bio: the reader's bio
  * @until: when the reader gets an error if the disk has not answered, in raftblk_now() time
- *
- * The bio that goes to the disk, with the separate pages, has this in bi_private.
+ * @own: the bio that goes to the disk, with the separate pages.  It has this struct in bi_private
+ * @work: copies a large read
+ * @free: see raftblk_look_end()
  */
 struct raftblk_look {
 	struct list_head link;
+	struct raftblk_looks *looks;
 	struct raftblk_gendisk *disk;
 	struct bio *bio;
 	u64 until;
+	struct bio *own;
+	struct work_struct work;
+	void (*free)(struct raftblk_look *look);
 };
 
 /* Return a bio for @bdev that reads in place of @bio, or NULL if memory is short. */
 struct bio *raftblk_look_begin(struct raftblk_look *look, struct raftblk_gendisk *d,
 			       struct bio *bio, struct block_device *bdev, u64 until);
-/* That bio has ended.  Pass the answer to the reader if it still waits.  Any context. */
-void raftblk_look_end(struct raftblk_look *look, struct bio *own);
+/* That bio has ended.  Answer the reader if it still waits, and then call @free.  Any context. */
+void raftblk_look_end(struct raftblk_look *look, void (*free)(struct raftblk_look *look));
 struct bio *raftblk_look(struct raftblk_gendisk *d, struct bio *bio);
 void raftblk_looks_init(struct raftblk_gendisk *d);
 

@@ -96,9 +96,10 @@ struct shard_read {
 	struct raftblk_pass pass;
 };
 
-static void shard_finish(struct shard_read *r, struct bio *own)
+static void shard_free(struct raftblk_look *look)
 {
-	raftblk_look_end(&r->look, own);
+	struct shard_read *r = container_of(look, struct shard_read, look);
+
 	raftblk_shards_return(r->pass.copy);
 	kfree(r);
 }
@@ -108,7 +109,7 @@ static void shard_ended(struct bio *own)
 	struct shard_read *r = container_of(own->bi_private, struct shard_read, look);
 
 	pass_check(&r->pass, own);
-	shard_finish(r, own);
+	raftblk_look_end(&r->look, shard_free);
 }
 
 static bool shard_submit(struct raftblk_blk_req *br, const struct raftblk_pass *pass)
@@ -132,7 +133,7 @@ static bool shard_submit(struct raftblk_blk_req *br, const struct raftblk_pass *
 	own->bi_iter.bi_sector = sector;
 	if (!pass_submit(&r->pass, own, shard_ended)) {
 		own->bi_status = BLK_STS_IOERR;
-		shard_finish(r, own);
+		raftblk_look_end(&r->look, shard_free);
 	}
 	return true;
 }

@@ -25,6 +25,8 @@
 #define PATIENCE	6
 /* How often to look for reads that have waited for too long. */
 #define LATE		HZ
+/* Larger reads are not copied in the disk's interrupt. */
+#define IRQ_BYTES	SZ_64K
 
 #define GFP_LOOK	(GFP_NOWAIT | __GFP_NOWARN)
 
@@ -34,42 +36,52 @@ static void look_free_pages(struct bio *own)
 	bio_put(own);
 }
 
+/* Move the bios of the reads that are late at @now to @late.  Return true if others are left. */
+static bool looks_expire(struct raftblk_looks *looks, u64 now, struct bio_list *late)
+{
+	struct raftblk_look *look, *next;
+	bool left;
+
+	spin_lock_irq(&looks->lock);
+	list_for_each_entry_safe(look, next, &looks->list, link) {
+		if (now < look->until)
+			continue;
+		list_del_init(&look->link);
+		bio_list_add(late, look->bio);
+	}
+	left = !list_empty(&looks->list);
+	spin_unlock_irq(&looks->lock);
+	return left;
+}
+
 static void looks_late(struct work_struct *work)
 {
 	struct raftblk_gendisk *d = container_of(work, struct raftblk_gendisk, looks_late.work);
 	struct raftblk_volume *vol = d->gd->private_data;
-	bool stopped = raftblk_group_is_stopped(vol->root);
+	u64 now = raftblk_group_is_stopped(vol->root) ? U64_MAX : raftblk_now();
 	struct bio_list late = BIO_EMPTY_LIST;
-	struct raftblk_look *look, *next;
-	u64 now = raftblk_now();
+	struct raftblk_looks *looks;
 	struct bio *bio;
 
-	spin_lock_irq(&d->looks_lock);
-	list_for_each_entry_safe(look, next, &d->looks, link) {
-		if (!stopped && now < look->until)
-			continue;
-		list_del_init(&look->link);
-		bio_list_add(&late, look->bio);
-	}
-	if (!list_empty(&d->looks))
-		queue_delayed_work(raftblk_wq[RAFTBLK_WQ_LOWER], &d->looks_late, LATE);
-	spin_unlock_irq(&d->looks_lock);
+	raftblk_for_each(looks, d->looks)
+		if (looks_expire(looks, now, &late))
+			queue_delayed_work(raftblk_wq[RAFTBLK_WQ_LOWER], &d->looks_late, LATE);
 	while ((bio = bio_list_pop(&late))) {
 		bio->bi_status = BLK_STS_TIMEOUT;
 		bio_endio(bio);
 	}
 }
 
-void raftblk_look_end(struct raftblk_look *look, struct bio *own)
+static void look_finish(struct raftblk_look *look)
 {
-	struct raftblk_gendisk *d = look->disk;
+	struct bio *own = look->own;
 	unsigned long flags;
 	bool waits;
 
-	spin_lock_irqsave(&d->looks_lock, flags);
+	spin_lock_irqsave(&look->looks->lock, flags);
 	waits = !list_empty(&look->link);
 	list_del(&look->link);
-	spin_unlock_irqrestore(&d->looks_lock, flags);
+	spin_unlock_irqrestore(&look->looks->lock, flags);
 	if (waits) {
 		/* A driver may have advanced it. */
 		own->bi_iter = (struct bvec_iter){ .bi_size = look->bio->bi_iter.bi_size };
@@ -80,14 +92,34 @@ void raftblk_look_end(struct raftblk_look *look, struct bio *own)
 		bio_endio(look->bio);
 	}
 	look_free_pages(own);
+	look->free(look);
+}
+
+static void look_finish_work(struct work_struct *work)
+{
+	look_finish(container_of(work, struct raftblk_look, work));
+}
+
+void raftblk_look_end(struct raftblk_look *look, void (*free)(struct raftblk_look *look))
+{
+	look->free = free;
+	if (in_task() || look->own->bi_vcnt * PAGE_SIZE <= IRQ_BYTES) {
+		look_finish(look);
+		return;
+	}
+	INIT_WORK(&look->work, look_finish_work);
+	queue_work(raftblk_wq[RAFTBLK_WQ_LOWER], &look->work);
+}
+
+static void look_free(struct raftblk_look *look)
+{
+	percpu_ref_put(&look->disk->live);
+	kfree(look);
 }
 
 static void look_answered(struct bio *own)
 {
-	struct raftblk_look *look = own->bi_private;
-
-	raftblk_look_end(look, own);
-	kfree(look);
+	raftblk_look_end(own->bi_private, look_free);
 }
 
 static bool is_into_cache(const struct raftblk_gendisk *d, struct bio *bio)
@@ -127,11 +159,14 @@ struct bio *raftblk_look_begin(struct raftblk_look *look, struct raftblk_gendisk
 	if (!own)
 		return NULL;
 	own->bi_private = look;
-	*look = (struct raftblk_look){ .disk = d, .bio = bio, .until = until };
-	spin_lock_irq(&d->looks_lock);
-	list_add_tail(&look->link, &d->looks);
-	spin_unlock_irq(&d->looks_lock);
-	queue_delayed_work(raftblk_wq[RAFTBLK_WQ_LOWER], &d->looks_late, LATE);
+	*look = (struct raftblk_look){ .disk = d, .bio = bio, .until = until, .own = own };
+	look->looks = &d->looks[raw_smp_processor_id() % RAFTBLK_LOOK_LISTS];
+	spin_lock_irq(&look->looks->lock);
+	list_add_tail(&look->link, &look->looks->list);
+	spin_unlock_irq(&look->looks->lock);
+	/* The test writes to no shared line.  A work that is pending has yet to take that lock. */
+	if (!delayed_work_pending(&d->looks_late))
+		queue_delayed_work(raftblk_wq[RAFTBLK_WQ_LOWER], &d->looks_late, LATE);
 	return own;
 }
 
@@ -159,12 +194,17 @@ struct bio *raftblk_look(struct raftblk_gendisk *d, struct bio *bio)
 		return bio;
 	}
 	own->bi_end_io = look_answered;
+	percpu_ref_get(&d->live);
 	return own;
 }
 
 void raftblk_looks_init(struct raftblk_gendisk *d)
 {
-	INIT_LIST_HEAD(&d->looks);
-	spin_lock_init(&d->looks_lock);
+	struct raftblk_looks *looks;
+
+	raftblk_for_each(looks, d->looks) {
+		INIT_LIST_HEAD(&looks->list);
+		spin_lock_init(&looks->lock);
+	}
 	INIT_DELAYED_WORK(&d->looks_late, looks_late);
 }
