@@ -11,7 +11,7 @@ void raftblk_writeback_open(struct raftblk_writeback *wb, bool on)
 {
 	INIT_LIST_HEAD(&wb->items);
 	wb->on = on;
-	wb->lost = 0;
+	WRITE_ONCE(wb->lost, 0);
 }
 
 bool raftblk_writeback_close(struct raftblk_writeback *wb)
@@ -22,19 +22,39 @@ bool raftblk_writeback_close(struct raftblk_writeback *wb)
 	return true;
 }
 
-/* Add @delta to the buckets of a read or write, and return their sum. */
-static u32 buckets_add(struct raftblk_writeback *wb, const struct raftblk_writeback_item *item,
-		       int delta)
+static u64 last_unit(const struct raftblk_req *req)
 {
-	u64 unit, last = (item->req->sector + item->req->nsect - 1) >> UNIT_SHIFT;
-	u32 i, sum = 0;
+	return (req->sector + req->nsect - 1) >> UNIT_SHIFT;
+}
 
-	for (unit = item->req->sector >> UNIT_SHIFT; unit <= last; unit++) {
-		i = (u32)(unit + item->shard * SHARD_STRIDE) % RAFTBLK_WRITEBACK_BUCKETS;
-		wb->bucket[i] += delta;
-		sum += wb->bucket[i];
+static u32 bucket_of(u32 shard, u64 unit)
+{
+	return (u32)(unit + shard * SHARD_STRIDE) % RAFTBLK_WRITEBACK_BUCKETS;
+}
+
+static void buckets_add(struct raftblk_writeback *wb, const struct raftblk_writeback_item *write,
+			int delta)
+{
+	u64 unit;
+
+	for (unit = write->req->sector >> UNIT_SHIFT; unit <= last_unit(write->req); unit++) {
+		u16 *bucket = &wb->bucket[bucket_of(write->shard, unit)];
+
+		WRITE_ONCE(*bucket, *bucket + delta);
 	}
-	return sum;
+}
+
+bool raftblk_writeback_may_hold(const struct raftblk_writeback *wb,
+				const struct raftblk_writeback_item *read)
+{
+	u64 unit;
+
+	if (!read->req->nsect)
+		return false;
+	for (unit = read->req->sector >> UNIT_SHIFT; unit <= last_unit(read->req); unit++)
+		if (READ_ONCE(wb->bucket[bucket_of(read->shard, unit)]))
+			return true;
+	return false;
 }
 
 static bool overlap(const struct raftblk_writeback_item *a, const struct raftblk_writeback_item *b)
@@ -49,7 +69,7 @@ static enum raftblk_writeback_way read_begin(struct raftblk_writeback *wb,
 {
 	struct list_head *pos;
 
-	if (!read->req->nsect || !buckets_add(wb, read, 0))
+	if (!raftblk_writeback_may_hold(wb, read))
 		return RAFTBLK_WRITEBACK_PASS;
 	for (pos = wb->items.prev; pos != &wb->items; pos = pos->prev) {
 		if (item_at(pos)->req->cached && overlap(item_at(pos), read)) {
@@ -104,8 +124,10 @@ void raftblk_writeback_end(struct raftblk_writeback *wb, struct raftblk_writebac
 	while (at->next != &wb->items && item_at(at->next)->req->op == RAFTBLK_REQ_READ)
 		list_move_tail(at->next, released);
 	list_del(at);
+	if (write->req->status)
+		WRITE_ONCE(wb->lost, wb->lost + 1);
+	smp_wmb();	/* pairs with the callers of raftblk_writeback_may_hold() that have no lock */
 	buckets_add(wb, write, -1);
-	wb->lost += !!write->req->status;
 	/* Flushes end when no write is left before them.  A loss ends all that wait. */
 	list_for_each_entry_safe(item, n, &wb->items, link) {
 		if (!item->req->cached)

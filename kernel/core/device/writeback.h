@@ -5,7 +5,7 @@
  * A cached write goes to its group like any other, but its program does not wait for it.  So the
  * cache has no data.  It is the list of these writes, and of the requests that wait for them.
  *
- * The caller holds one lock around all functions.  They never wait.
+ * The caller holds one lock around all functions but one.  They never wait.
  */
 #ifndef RAFTBLK_WRITEBACK_H
 #define RAFTBLK_WRITEBACK_H
@@ -55,6 +55,13 @@ void raftblk_writeback_open(struct raftblk_writeback *wb, bool on);
 
 /* The last writer closes.  Return false if the right to write must not be given back yet. */
 bool raftblk_writeback_close(struct raftblk_writeback *wb);
+
+/*
+ * May a cached write overlap this read?  This needs no lock.  If none does, and @wb->lost is 0
+ * after a read barrier, the read passes without raftblk_writeback_begin().
+ */
+bool raftblk_writeback_may_hold(const struct raftblk_writeback *wb,
+				const struct raftblk_writeback_item *read);
 
 /* @may_cache: the root and the request's group say so, see raftblk_ini_may_cache(). */
 enum raftblk_writeback_way raftblk_writeback_begin(struct raftblk_writeback *wb,

@@ -28,7 +28,7 @@ void raftblk_cache_open(struct raftblk_volume *vol)
 	compat_disk_write_cache(vol->disk->gd, state.writeback);
 	spin_lock(&vol->cache_lock);
 	raftblk_writeback_open(wb, state.writeback && bdev_write_cache(vol->disk->gd->part0));
-	WRITE_ONCE(vol->cache, wb);
+	smp_store_release(&vol->cache, wb);	/* pairs with read_passes() */
 	spin_unlock(&vol->cache_lock);
 }
 
@@ -76,6 +76,19 @@ static bool may_cache(const struct raftblk_blk_req *br)
 	       !test_bit(RAFTBLK_GRP_DYING, &root->flags) && bdev_write_cache(br->bio->bi_bdev);
 }
 
+/* Most reads need not take the lock. */
+static bool read_passes(const struct raftblk_blk_req *br)
+{
+	/* Pairs with raftblk_cache_open(). */
+	const struct raftblk_writeback *wb = smp_load_acquire(&br->vol->cache);
+
+	if (raftblk_writeback_may_hold(wb, &br->item))
+		return false;
+	/* Pairs with raftblk_writeback_end(): an ended write shows in the gate, or as lost. */
+	smp_rmb();
+	return !READ_ONCE(wb->lost);
+}
+
 /* Once the lock is dropped, a worker may end and free a request that is cached or held. */
 bool raftblk_cache_begin(struct raftblk_blk_req *br)
 {
@@ -91,6 +104,8 @@ bool raftblk_cache_begin(struct raftblk_blk_req *br)
 		.preflush = bio->bi_opf & REQ_PREFLUSH,
 		.fua = bio->bi_opf & REQ_FUA,
 	};
+	if (br->req.op == RAFTBLK_REQ_READ && read_passes(br))
+		return false;
 	spin_lock(&vol->cache_lock);
 	way = raftblk_writeback_begin(vol->cache, &br->item, may_cache(br));
 	if (way == RAFTBLK_WRITEBACK_CACHE)
