@@ -106,11 +106,8 @@ void raftblk_blk_end(struct raftblk_blk_req *br, blk_status_t status)
 		raftblk_cache_end(br);
 	else if (br->first)
 		bio_end_io_acct(bio, br->start);
-	if (br->charged) {
-		atomic64_sub(br->charged, &d->charged);
-		if (wq_has_sleeper(&d->room))
-			wake_up_all(&d->room);
-	}
+	if (br->charged)
+		raftblk_budget_return(br);
 	bio_put(&br->clone);
 	if (bio) {
 		/* Do not overwrite an error with OK: a part that was split off may have set it. */
@@ -155,39 +152,19 @@ void raftblk_blk_resume(struct raftblk_blk_req *br)
 }
 
 /*
- * Count a request in the budget.  Return false if the budget is used up, because memory must be
- * bounded (rule 21).  As long as some budget is left, even a request
- * that needs more gets through.  Otherwise a large request would have to wait for as long as small
- * ones keep coming.
- */
-bool raftblk_blk_charge(struct raftblk_blk_req *br, u32 bytes)
-{
-	struct raftblk_gendisk *d = br->vol->disk;
-	s64 charged = atomic64_read(&d->charged);
-
-	do {
-		if (charged >= d->budget)
-			return false;
-	} while (!atomic64_try_cmpxchg(&d->charged, &charged, charged + bytes));
-	br->charged = bytes;
-	return true;
-}
-
-/*
  * Wait for room in the budget, and copy the data of a write.  Return false if this would have to
  * wait, but the bio has REQ_NOWAIT or would fail anyway.
  */
 static bool blk_prepare(struct raftblk_blk_req *br)
 {
 	bool write = br->req.op == RAFTBLK_OP_WRITE;
-	struct raftblk_gendisk *d = br->vol->disk;
 	u32 bytes = br->req.op == RAFTBLK_REQ_READ ? CHARGE_MIN :
 		    clamp_t(u32, PAGE_ALIGN(br->req.nsect << SECTOR_SHIFT), CHARGE_MIN, CHARGE_MAX);
 
-	if (!br->charged && !raftblk_blk_charge(br, bytes)) {
+	if (!br->charged && !raftblk_budget_try(br, bytes)) {
 		if (br->bio->bi_opf & REQ_NOWAIT)
 			return false;
-		wait_event(d->room, raftblk_blk_charge(br, bytes));
+		raftblk_budget_wait(br, bytes);
 	}
 	if (write)
 		br->req.payload = raftblk_payload_from_bio(br->grp, br->bio, &br->req.crc);
@@ -518,6 +495,8 @@ int raftblk_gendisk_requests_init(struct raftblk_gendisk *d, const struct raftbl
 	int err, i;
 
 	d->submit = vol->shards ? blk_to_shards : blk_to_root;
+	INIT_LIST_HEAD(&d->waiters);
+	spin_lock_init(&d->waiters_lock);
 	init_waitqueue_head(&d->room);
 	init_completion(&d->idle);
 	err = percpu_ref_init(&d->live, live_release, 0, GFP_KERNEL);

@@ -29,9 +29,11 @@ struct raftblk_looks {
  *	other requests
  * @live: one reference for each request that has not ended
  * @idle: completed when @live was killed and its last reference is dropped
- * @charged: total size in bytes of the requests in progress, as raftblk_blk_charge() counts them
+ * @charged: total size in bytes of the requests in progress, see budget.c
  * @budget: when @charged has reached this, new requests have to wait
- * @room: tasks that wait until @charged is below @budget, or until the cache is empty
+ * @waiters: these requests, oldest first
+ * @waiters_lock: protects @waiters; taken from any context
+ * @room: tasks that wait until the cache is empty
  * @openers: how often the disk is open; negative: it can no longer be opened
  * @who: how many of the openers write; protected by gd->open_mutex
  * @closed: tasks that wait until nobody has the disk open
@@ -52,6 +54,8 @@ struct raftblk_gendisk {
 	struct completion idle;
 	atomic64_t charged;
 	s64 budget;
+	struct list_head waiters;
+	spinlock_t waiters_lock;	/* see above */
 	wait_queue_head_t room;
 	atomic_t openers;
 	struct raftblk_openers who;

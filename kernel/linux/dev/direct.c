@@ -146,7 +146,7 @@ static bool shard_read(struct raftblk_blk_req *br)
 	if (!pass.copy)
 		return false;
 	if (pass_get(&pass, &br->req) &&
-	    raftblk_blk_charge(br, PAGE_ALIGN(pass.nsect << SECTOR_SHIFT)) &&
+	    raftblk_budget_try(br, PAGE_ALIGN(pass.nsect << SECTOR_SHIFT)) &&
 	    shard_submit(br, &pass))
 		return true;
 	raftblk_shards_return(pass.copy);

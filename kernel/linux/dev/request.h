@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* A request on its way through bio.c, cache.c and direct.c. */
+/* A request on its way through bio.c and the files beside it. */
 #ifndef RAFTBLK_DEV_REQUEST_H
 #define RAFTBLK_DEV_REQUEST_H
 
@@ -67,12 +67,19 @@ struct raftblk_blk_req {
 void raftblk_blk_end(struct raftblk_blk_req *br, blk_status_t status);
 /* The same with EIO, for a request that the core has not seen. */
 void raftblk_blk_fail(struct raftblk_blk_req *br);
-bool raftblk_blk_charge(struct raftblk_blk_req *br, u32 bytes);
 /* The submitter passes a request to a worker, and then wakes the group that this returns. */
 struct raftblk_group *raftblk_blk_queue(struct raftblk_blk_req *br);
 void raftblk_blk_kick(struct raftblk_group *grp);
 /* Do both for a request that has waited, or has failed past the worker.  Any context. */
 void raftblk_blk_resume(struct raftblk_blk_req *br);
+
+/* budget.c */
+
+/* Count a request in the budget.  Return false if it would have to wait. */
+bool raftblk_budget_try(struct raftblk_blk_req *br, u32 bytes);
+void raftblk_budget_wait(struct raftblk_blk_req *br, u32 bytes);
+/* Any context. */
+void raftblk_budget_return(struct raftblk_blk_req *br);
 
 /* cache.c */
 
