@@ -57,12 +57,15 @@ static struct shared_bios {
 
 /**
  * struct lower_bio - a bio of shared[] or lower->bios[]
- * @work: submits the bio if the worker might have to wait
+ * @node: in dev->deferred, if the worker does not submit the bio itself
+ * @retry: submits the bio again if the device was busy.  The list would not do for that: from
+ *	there, the bio could end and the device be closed before its work item is queued
  * @attempt: the clone of @bio that is submitted, made again for each attempt
  * @bio: the original
  */
 struct lower_bio {
-	struct work_struct work;
+	struct llist_node node;
+	struct work_struct retry;
 	struct bio attempt;
 	struct bio bio;
 };
@@ -99,7 +102,7 @@ static void attempt_ended(struct bio *attempt)
 	lb->bio.bi_status = status;
 	/* The queue was full, or memory short.  Try again, because the disk has no fault. */
 	if (unlikely(status == BLK_STS_AGAIN || status == BLK_STS_RESOURCE)) {
-		queue_work(io->dev->submitter, &lb->work);
+		queue_work(io->dev->submitter, &lb->retry);
 		return;
 	}
 	if (unlikely(status))
@@ -132,9 +135,9 @@ static void submit(struct lower_bio *lb, blk_opf_t flags)
 	submit_bio(attempt);
 }
 
-static void submit_work(struct work_struct *work)
+static void retry_work(struct work_struct *work)
 {
-	struct lower_bio *lb = container_of(work, struct lower_bio, work);
+	struct lower_bio *lb = container_of(work, struct lower_bio, retry);
 	unsigned int noreclaim = memalloc_noreclaim_save();
 
 	if (lb->bio.bi_status == BLK_STS_RESOURCE)
@@ -143,11 +146,50 @@ static void submit_work(struct work_struct *work)
 	memalloc_noreclaim_restore(noreclaim);
 }
 
+/* All bios share one plug, so that the block layer can merge neighbours. */
+void raftblk_bios_submit_deferred(struct work_struct *work)
+{
+	struct raftblk_lower_dev *dev = container_of(work, struct raftblk_lower_dev, submit);
+	struct llist_node *oldest = llist_reverse_order(llist_del_all(&dev->deferred));
+	unsigned int noreclaim = memalloc_noreclaim_save();
+	struct lower_bio *lb, *next;
+	struct blk_plug plug;
+
+	blk_start_plug(&plug);
+	llist_for_each_entry_safe(lb, next, oldest, node) {
+		cond_resched();
+		submit(lb, 0);
+	}
+	blk_finish_plug(&plug);
+	memalloc_noreclaim_restore(noreclaim);
+}
+
+static void worker_unplugged(struct blk_plug_cb *cb, bool from_schedule)
+{
+	struct raftblk_lower_dev *dev = cb->data;
+
+	kfree(cb);
+	queue_work(dev->submitter, &dev->submit);
+}
+
+/*
+ * The first bio on the list arranges for the work item.  That begins when the worker unplugs: at
+ * the end of its round, or before it sleeps for the memory of another bio.
+ */
+static void defer(struct lower_bio *lb, struct raftblk_lower_dev *dev)
+{
+	if (llist_add(&lb->node, &dev->deferred) &&
+	    !blk_check_plugged(worker_unplugged, dev, sizeof(struct blk_plug_cb)))
+		queue_work(dev->submitter, &dev->submit);
+}
+
 /*
  * If the worker might have to wait, leave the bio to the workqueue.  Do not rely on REQ_NOWAIT if
  * the bio has no data, or if the driver may sleep or is stacked on other devices.  Such a driver
  * may wait in spite of the flag.  Some md drivers even report a write with REQ_NOWAIT as successful
  * if it failed on one of their disks.
+ *
+ * Apply takes that way too.  It is not urgent, and the worker is a volume's busiest thread.
  */
 void raftblk_bio_submit(struct bio *bio)
 {
@@ -156,13 +198,14 @@ void raftblk_bio_submit(struct bio *bio)
 	struct raftblk_io *io = bio->bi_private;
 
 	atomic_inc(&io->bios);
-	INIT_WORK(&lb->work, submit_work);
+	INIT_WORK(&lb->retry, retry_work);
 	if (compat_bdev_synchronous(bdev))
 		submit(lb, 0);
-	else if (bio_has_data(bio) && io->dev->prompt && bdev_nowait(bdev))
+	else if (bio_has_data(bio) && io->dev->prompt && bdev_nowait(bdev) &&
+		 io->kind != RAFTBLK_ACT_APPLY)
 		submit(lb, REQ_NOWAIT);
 	else
-		queue_work(io->dev->submitter, &lb->work);
+		defer(lb, io->dev);
 }
 
 /* Building */

@@ -109,6 +109,7 @@ static int dev_open(struct raftblk_copy *copy, struct raftblk_lower_dev *d, dev_
 	d->submitter = alloc_ordered_workqueue("raftblk-submit", WQ_HIGHPRI | WQ_MEM_RECLAIM);
 	if (!d->submitter)
 		return -ENOMEM;
+	INIT_WORK(&d->submit, raftblk_bios_submit_deferred);
 	err = compat_bdev_open(&d->handle, dev, copy);
 	if (!err && bdev_read_only(d->handle.bdev)) {
 		compat_bdev_close(&d->handle);

@@ -192,6 +192,7 @@ struct raftblk_meta_io {
  * @prompt: the driver never sleeps in submit_bio(), unlike stacked ones and those of NBD or eMMC
  * @submitter: submits bios that may have to wait for a place in the device's queue.  Each device
  *	has its own, because the log must go on while the other device hangs
+ * @deferred: bios for @submitter, newest first; @submit: the work item that takes them all
  * @inflight: number of operations in progress on this device; only the worker uses it
  * @waits: points to copy->disk_waits or copy->log_waits
  * @super: the superblock as both copies should have it; under super_lock
@@ -203,6 +204,8 @@ struct raftblk_lower_dev {
 	bool fua;
 	bool prompt;
 	struct workqueue_struct *submitter;
+	struct llist_head deferred;
+	struct work_struct submit;
 	u32 inflight;
 	unsigned long *waits;
 	u8 super[RAFTBLK_META_BYTES] __aligned(8);
@@ -327,11 +330,12 @@ void raftblk_io_end(struct raftblk_io *io);
 void raftblk_io_hand_over(struct raftblk_io *io);
 void raftblk_io_fail(struct raftblk_io *io, int err);
 
-/* bio.c.  Worker only, except for the first two. */
+/* bio.c.  Worker only, except for the first three. */
 
 int raftblk_bios_init(struct raftblk_lower *lower);
 /* Also works if raftblk_bios_init() was not called, or failed. */
 void raftblk_bios_exit(struct raftblk_lower *lower);
+void raftblk_bios_submit_deferred(struct work_struct *work);
 
 /* Return a bio for the device of @io, with the pages of @bio.  Call raftblk_io_begin() before. */
 struct bio *raftblk_bio_clone(struct raftblk_io *io, struct bio *bio);
