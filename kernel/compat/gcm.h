@@ -19,6 +19,9 @@ static inline const char *compat_gcm_module(void)
 	return NULL;
 }
 
+/* A name by which each kernel knows such a driver.  Newer ones may have a faster one beside it. */
+#define COMPAT_GCM_DRIVER	(IS_ENABLED(CONFIG_ARM64) ? "gcm-aes-ce" : "generic-gcm-aesni")
+
 /*
  * Is it that driver?  Others are slower than ChaCha20, or allocate memory, or wait for a device.
  * The flags do not tell: older kernels call the one for x86 asynchronous, though it defers nothing

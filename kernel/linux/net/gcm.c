@@ -49,9 +49,9 @@ static atomic_t turn;
 
 /* ---- engines ---- */
 
-static bool engine_init(struct raftblk_engine *e)
+static bool engine_init_as(struct raftblk_engine *e, const char *name)
 {
-	e->aead = crypto_alloc_aead("gcm(aes)", 0, 0);
+	e->aead = crypto_alloc_aead(name, 0, 0);
 	if (IS_ERR(e->aead))
 		return false;
 	if (compat_gcm_is_fast(crypto_tfm_alg_driver_name(crypto_aead_tfm(e->aead))) &&
@@ -64,6 +64,12 @@ static bool engine_init(struct raftblk_engine *e)
 	mutex_init(&e->lock);
 	crypto_init_wait(&e->wait);
 	return true;
+}
+
+/* The kernel prefers an accelerator, if the machine has one. */
+static bool engine_init(struct raftblk_engine *e)
+{
+	return engine_init_as(e, "gcm(aes)") || engine_init_as(e, COMPAT_GCM_DRIVER);
 }
 
 /* Lock d->engine, if that still has the key. */
