@@ -18,6 +18,7 @@
 #include "reserve.h"
 
 #define SHARES		4
+#define SMALL_PAYLOADS	128	/* in a share, of one page each */
 #define REFILL_DELAY	(HZ / 10)
 #define GFP_REFILL	(GFP_NOIO | __GFP_NORETRY | __GFP_NOWARN)
 
@@ -40,8 +41,11 @@ struct reserve {
 	u32 wanted;
 };
 
+/* Where pages are large, the small payloads need more of them than the large ones. */
+#define SHARE(pages)	((pages) > SMALL_PAYLOADS ? (pages) : SMALL_PAYLOADS)
+
 #define RESERVE(i, payloads) {					\
-	.share = (payloads) * RAFTBLK_PAYLOAD_MAX_PAGES,	\
+	.share = SHARE((payloads) * RAFTBLK_PAYLOAD_MAX_PAGES),	\
 	.lock = __SPIN_LOCK_UNLOCKED(reserves[i].lock),		\
 	.pages = LIST_HEAD_INIT(reserves[i].pages),		\
 }
