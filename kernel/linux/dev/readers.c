@@ -64,11 +64,14 @@ u32 raftblk_readers_count(struct raftblk_gendisk *d)
 	for_each_process_thread(process, task) {
 		task_lock(task);
 		/* As a rule, the threads of a process share their descriptors. */
-		if (!over && task->files != before)
+		if (task->files != before)
 			over = iterate_fd(task->files, 0, readers_add, r);
 		before = task->files;
 		task_unlock(task);
+		if (over)
+			goto out;
 	}
+out:
 	rcu_read_unlock();
 	nr = r->nr;
 	kfree(r);
