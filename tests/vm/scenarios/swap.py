@@ -1,11 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0
 """Swap on the volume, with more data than memory: it survives that all connections break."""
 
+import _clients
 from _common import DEVICE, VOLUME, expect, finish, form, pause
 
 LAB = {'nodes': 3, 'disk': '160M', 'mem': 256}
 TIMEOUT = 600
 LONG = True
+VARIANTS = {'swap_client': {'TITLE': 'The same on a machine that is only a client',
+                            'ARGS': {'client': True}, 'LAB': {'nodes': 2}}}
 
 # Four at a time copy 4 MiB into tmpfs, 24 MiB more in all than there is memory.
 FILL = '''
@@ -26,9 +29,13 @@ sed -n 's/^pswpout //p' /proc/vmstat
 '''
 
 
-def run(lab):
+def run(lab, client=False):
     lab.allow(r'^Adding \d+k swap on /dev/raftblk0\.')
-    first = form(lab, '16M', create=('--size', '96M'))
+    members = [2] if client else None
+    form(lab, '16M', create=('--size', '96M'), members=members)
+    first = lab.node(1)
+    if client:
+        _clients.attach(first, *_clients.add(lab.node(2), first.name))
     first.run(f'mkswap {DEVICE} && swapon {DEVICE} && mkdir /tmp/hog && '
               'mount -t tmpfs -o size=400M none /tmp/hog')
     full = lab.node(2).status(VOLUME)['applied'] + 200
@@ -43,4 +50,4 @@ def run(lab):
     print(f'# {pages} pages were swapped out', flush=True)
     expect('swapped out', pages > 1000)
     first.run(f'umount /tmp/hog && swapoff {DEVICE}', timeout=60)
-    finish(lab)
+    finish(lab, members)
