@@ -28,7 +28,7 @@ core += device/device device/stripe device/writeback
 linux :=
 linux += $(addprefix base/,group volume pool cluster task state queue reserve payload trace)
 linux += $(addprefix net/,net conn link visitor trust listen dial ask answer auth loop sock \
-	stream gcm recv send pump)
+	stream gcm recv intake send pump)
 linux += $(addprefix lower/,lower io bio sync log data remote thin probe slots history chunk grow mark \
 	scrub load debugfs)
 linux += $(addprefix dev/,blk bio budget cache defer direct look open readers sysfs)

@@ -102,7 +102,7 @@ static inline bool raftblk_payload_pool_borrows(const struct raftblk_payload_poo
  * @bytes: 1 ... RAFTBLK_PAYLOAD_MAX_BYTES; the content is not initialised
  * @reserve: use the reserve if there is no other memory
  *
- * Worker only.  Never sleeps, because the worker is the one that frees payloads.
+ * Only the worker uses @reserve.  Never sleeps, because the worker is the one that frees payloads.
  *
  * Return: the payload, with one reference; NULL if memory is short, or if @bytes is out of range.
  * If memory is short, try again later: with @reserve, the worker is kicked as soon as a payload has

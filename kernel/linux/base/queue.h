@@ -9,6 +9,7 @@ enum raftblk_wq {
 	RAFTBLK_WQ_LOWER,	/* hashing, zeroing and the like, for the lower device */
 	RAFTBLK_WQ_NET,		/* dialling; only a handshake waits, a few seconds at most */
 	RAFTBLK_WQ_SEND,	/* sending on data connections; never waits for a peer */
+	RAFTBLK_WQ_RECEIVE,	/* the same for receiving */
 	RAFTBLK_WQ_MOVE,	/* moving devices to clients */
 	RAFTBLK_WQ_DOWN,	/* taking volumes down */
 	RAFTBLK_WQ_COMMAND,	/* commands over netlink */

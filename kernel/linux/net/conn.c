@@ -9,7 +9,7 @@
 #include "link.h"
 
 /*
- * Set a bit for the worker, and wake the worker.  The socket's callbacks call this under
+ * Set a bit, and wake the thread that acts on it.  The socket's callbacks call this under
  * sk_callback_lock.  The volume cannot be freed meanwhile, because raftblk_net_stop() must first
  * close all connections, and raftblk_conn_close() waits for this lock.
  */
@@ -21,7 +21,11 @@ static void conn_signal(struct raftblk_conn *conn, u32 bit)
 	 */
 	smp_mb__before_atomic();
 	set_bit(bit, &conn->flags);
-	raftblk_group_kick(conn->net->grp);
+	/* Both bits are in one word.  So a thread that gets the connection later sees @bit. */
+	if (bit == CONN_READABLE && test_bit(CONN_LENT, &conn->flags))
+		raftblk_intake_wake(&conn->intake);
+	else
+		raftblk_group_kick(conn->net->grp);
 }
 
 static void conn_data_ready(struct sock *sk)
@@ -116,6 +120,7 @@ struct raftblk_conn *raftblk_conn_create(struct raftblk_net *net, struct socket 
 		return NULL;
 	}
 	raftblk_pump_init(&conn->pump);
+	raftblk_intake_init(&conn->intake);
 	INIT_LIST_HEAD(&conn->node);
 	conn->role = h->role;
 	conn->peer = h->peer_id;
@@ -140,6 +145,7 @@ void raftblk_conn_close(struct raftblk_conn *conn)
 
 	raftblk_pump_stop(&conn->pump);
 	conn_detach(conn);
+	raftblk_intake_stop(&conn->intake);
 	raftblk_sock_abort(conn->sock);
 	conn_free(conn);
 	memalloc_noreclaim_restore(noreclaim);

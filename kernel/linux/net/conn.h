@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * An established connection.  It belongs to the group's worker, which never blocks on its socket.
- * Only sending may happen beside the worker, see pump.c.
+ * Work items may send and receive in the worker's place, see pump.c and intake.c.
  *
  * The work that did the handshake creates the connection (raftblk_conn_create) and puts it into
  * net->incoming.  There, a newer connection replaces an older one with the same peer and role.  The
@@ -10,12 +10,14 @@
  * connections, raftblk_net_stop() closes those that are left.
  *
  * The socket's callbacks run in softirq.  They find the connection through sk_user_data under
- * sk_callback_lock, set a bit in conn->flags and kick the worker.
+ * sk_callback_lock, set a bit in conn->flags and wake the worker or the intake.
  */
 #ifndef RAFTBLK_CONN_H
 #define RAFTBLK_CONN_H
 
 #include <linux/bvec.h>
+#include <linux/llist.h>
+#include <linux/sizes.h>
 #include <linux/workqueue.h>
 
 #include "../base/payload.h"
@@ -30,6 +32,7 @@ struct socket;
 #define CONN_READABLE	0	/* there may be data, the end of the stream or an error to read */
 #define CONN_WRITABLE	1	/* there may be room to write */
 #define CONN_FULL	2	/* the worker waits for room in the queue */
+#define CONN_LENT	3	/* the intake receives.  The worker sets it, the intake clears it */
 
 /*
  * Limits for the messages that wait to be sent.  If a limit is reached, no new message is made
@@ -39,10 +42,11 @@ struct socket;
 #define CONN_DATA_MSGS		16
 #define CONN_DATA_BYTES		(2U << 20)	/* the last message may exceed this */
 
-#define CONN_VECTOR	64	/* pieces to receive into at once */
+/* The intake receives while messages have this much payload on average. */
+#define CONN_BULK_BYTES		(12 * SZ_1K)
 
 /**
- * struct raftblk_rx - state of receiving
+ * struct raftblk_rx - state of receiving.  CONN_LENT says who owns it and the stream's @in
  * @buf: bytes read ahead, of which [@head, @tail) are not processed yet.  Messages in it are
  *	aligned to 8 bytes, because the lengths of all their parts are multiples of 8
  * @payloads: header and body of @msg have arrived, and its payloads are being received
@@ -54,6 +58,8 @@ struct socket;
  * @cur: entry whose payload comes next
  * @off: bytes of that payload received so far
  * @crc: CRC of those bytes
+ * @received: bytes that were read, and are not in the link's counters yet
+ * @average: bytes of payload in the last few messages
  */
 struct raftblk_rx {
 	u8 *buf;
@@ -66,6 +72,24 @@ struct raftblk_rx {
 	u32 cur;
 	u32 off;
 	u32 crc;
+	u32 received;
+	u32 average;
+};
+
+/**
+ * struct raftblk_intake - receives in the worker's place
+ * @work: the item that does so
+ * @queue: whole messages for the worker, newest first
+ * @queued: their memory in bytes
+ * @error: 0, or why nothing more can be received.  CONN_LENT says who owns it
+ * @in_use: the worker has not yet seen the connection come back.  Only the worker uses it
+ */
+struct raftblk_intake {
+	struct work_struct work;
+	struct llist_head queue;
+	atomic_t queued;
+	int error;
+	bool in_use;
 };
 
 /**
@@ -179,6 +203,7 @@ struct raftblk_conn {
 
 	struct raftblk_byte_stream stream;
 	struct raftblk_rx rx;
+	struct raftblk_intake intake;
 	struct raftblk_tx tx;
 	struct raftblk_pump pump;
 	struct raftblk_net_stat *stat;
@@ -201,10 +226,46 @@ void raftblk_conn_close(struct raftblk_conn *conn);
 int raftblk_rx_init(struct raftblk_rx *rx, u8 role);
 void raftblk_rx_exit(struct raftblk_rx *rx);	/* also if raftblk_rx_init() has failed */
 
+#define RX_WHOLE	1
+
+/*
+ * Receive the next piece.  @reserve: see raftblk_payload_alloc().  Return 0; RX_WHOLE: a message
+ * waits for raftblk_rx_take(); -EAGAIN: nothing has come; -ENOBUFS: memory is short; or another
+ * -errno, after which the connection can no longer be used.
+ */
+int raftblk_rx_step(struct raftblk_conn *conn, bool reserve);
+
+/* The caller gets the payloads.  The rest of the message is valid until the next step. */
+static inline struct raftblk_msg *raftblk_rx_take(struct raftblk_rx *rx)
+{
+	if (rx->msg.bytes)
+		rx->msg.payload = rx->ent[0].payload;
+	rx->payloads = false;
+	return &rx->msg;
+}
+
+static inline bool raftblk_rx_is_bulk(const struct raftblk_rx *rx)
+{
+	return rx->average >= CONN_BULK_BYTES;
+}
+
+/* Worker: pass a message and its payloads to the core. */
+void raftblk_conn_deliver(struct raftblk_conn *conn, struct raftblk_msg *m);
+
+/* Worker: as raftblk_conn_receive(), but stop where the intake should go on. */
+int raftblk_conn_receive_here(struct raftblk_conn *conn, s64 *budget);
+
+/* intake.c */
+
+void raftblk_intake_init(struct raftblk_intake *intake);
+void raftblk_intake_wake(struct raftblk_intake *intake);	/* any context */
+/* The caller has removed the socket's callbacks.  May sleep. */
+void raftblk_intake_stop(struct raftblk_intake *intake);
+
 /* Worker: may raftblk_conn_receive() find something?  In most rounds, most connections are idle. */
 static inline bool raftblk_conn_has_input(const struct raftblk_conn *conn)
 {
-	return test_bit(CONN_READABLE, &conn->flags) || conn->rx.payloads ||
+	return conn->intake.in_use || test_bit(CONN_READABLE, &conn->flags) || conn->rx.payloads ||
 	       conn->rx.head < conn->rx.tail;
 }
 

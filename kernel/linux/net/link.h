@@ -3,8 +3,8 @@
  * A group's part of the network code: its peers, and how connections to them are made.
  *
  * This code runs in the group's worker (established connections), in work items (connecting,
- * sending, and the handshake of accepted connections), in socket callbacks (softirq), and in the
- * callers of raftblk_net_start() and raftblk_net_stop().
+ * sending, receiving, and the handshake of accepted connections), in socket callbacks (softirq),
+ * and in the callers of raftblk_net_start() and raftblk_net_stop().
  *
  * Lock order (socket callbacks take only sk_callback_lock):
  *	listeners_lock (listen.c)
@@ -159,7 +159,6 @@ struct raftblk_logged {
  * @searches: see struct raftblk_outside
  * @visitor: only the first @nr_visitors were ever used
  * @visitor_turn: who is read first; @visitor_stat: counters of all
- * @vec: work space for receiving
  *
  * Only the worker uses @moved and the fields after it, except for @link.
  */
@@ -193,7 +192,6 @@ struct raftblk_net {
 	u32 nr_visitors;
 	u32 visitor_turn;
 	struct raftblk_net_stat visitor_stat;
-	struct bio_vec vec[CONN_VECTOR];
 };
 
 /* net.c */

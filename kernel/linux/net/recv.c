@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Receiving on an established connection.  Each message consists of a header, a body and payloads.
- * The worker receives, and never blocks.
+ * The worker receives, or the intake in its place.  Neither blocks.
  */
 #include <linux/highmem.h>
 #include <linux/slab.h>
@@ -11,6 +11,7 @@
 #include "../base/group.h"
 
 #define RX_BUF_BYTES	8192
+#define RX_VECTOR	16	/* pieces to receive into at once */
 
 /*
  * How many bytes to read when a header comes next.  On the control connection, messages are small,
@@ -67,7 +68,7 @@ static int rx_read(struct raftblk_conn *conn, struct iov_iter *to)
 		return ret ?: -ECONNRESET;
 	if (raftblk_bytes_are_left(&conn->stream))
 		set_bit(CONN_READABLE, &conn->flags);
-	conn->stat->rx_bytes += ret;
+	conn->rx.received += ret;
 	return ret;
 }
 
@@ -94,22 +95,6 @@ static int rx_fill(struct raftblk_conn *conn, u32 need)
 	if (ret > 0)
 		rx->tail += ret;
 	return ret;
-}
-
-static void rx_deliver(struct raftblk_conn *conn)
-{
-	struct raftblk_group *grp = conn->net->grp;
-	struct raftblk_rx *rx = &conn->rx;
-
-	if (rx->payloads && rx->msg.bytes)
-		rx->msg.payload = rx->ent[0].payload;
-	rx->payloads = false;
-	conn->stat->rx_msgs++;
-	/* The handshake has shown who the sender is, so ignore what the header says. */
-	rx->msg.from = conn->peer;
-	rx->msg.life = conn->greeting.life;
-	rx->msg.to = grp->super.node_id;
-	raftblk_node_call(grp->ini, receive, raftblk_now(), &rx->msg);
 }
 
 static void rx_skip_empty(struct raftblk_rx *rx)
@@ -143,7 +128,7 @@ static int rx_begin_payloads(struct raftblk_rx *rx)
 	return 0;
 }
 
-/* Process the next header and body: deliver the message, or go on with its payloads. */
+/* Process the next header and body.  Return as raftblk_rx_step(). */
 static int rx_head(struct raftblk_conn *conn)
 {
 	struct raftblk_rx *rx = &conn->rx;
@@ -171,10 +156,15 @@ static int rx_head(struct raftblk_conn *conn)
 	if (err)
 		return err;
 	rx->head += need;
+	/* One long message alone does not make the connection busy. */
+	rx->average = (3 * rx->average +
+		       min_t(u32, le32_to_cpu(h->payload_bytes), 3 * CONN_BULK_BYTES)) / 4;
 	if (h->payload_bytes)
 		return rx_begin_payloads(rx);
-	rx_deliver(conn);
-	return 0;
+	rx->payloads = true;
+	rx->nr = 0;
+	rx->cur = 0;
+	return RX_WHOLE;
 }
 
 /* @n more bytes of payload have arrived.  Count them, and check the CRC of complete payloads. */
@@ -220,7 +210,7 @@ static u32 rx_vector(const struct raftblk_rx *rx, struct bio_vec *bv, u32 *bytes
 	u32 i = rx->cur, off = rx->off, nr = 0;
 
 	*bytes = 0;
-	while (i < rx->nr && nr < CONN_VECTOR) {
+	while (i < rx->nr && nr < RX_VECTOR) {
 		const struct raftblk_entry *e = &rx->ent[i];
 
 		if (off == e->bytes) {
@@ -239,9 +229,9 @@ static u32 rx_vector(const struct raftblk_rx *rx, struct bio_vec *bv, u32 *bytes
 	return nr;
 }
 
-static int rx_from_socket(struct raftblk_conn *conn)
+static noinline_for_stack int rx_from_socket(struct raftblk_conn *conn)
 {
-	struct bio_vec *bv = conn->net->vec;
+	struct bio_vec bv[RX_VECTOR];
 	struct iov_iter to;
 	u32 nr, bytes;
 	int ret;
@@ -255,21 +245,47 @@ static int rx_from_socket(struct raftblk_conn *conn)
 }
 
 /* Allocate payloads for the next entries.  Return -ENOBUFS if even the first one gets no memory. */
-static int rx_alloc(struct raftblk_conn *conn)
+static int rx_alloc(struct raftblk_conn *conn, bool reserve)
 {
 	struct raftblk_rx *rx = &conn->rx;
 	u32 i, pages = 0;
 
-	for (i = rx->cur; i < rx->nr && pages < CONN_VECTOR; i++) {
+	for (i = rx->cur; i < rx->nr && pages < RX_VECTOR; i++) {
 		struct raftblk_entry *e = &rx->ent[i];
 
 		if (e->bytes && !e->payload)
-			e->payload = raftblk_payload_alloc(conn->net->grp, e->bytes, true);
+			e->payload = raftblk_payload_alloc(conn->net->grp, e->bytes, reserve);
 		if (e->bytes && !e->payload)
 			return i == rx->cur ? -ENOBUFS : 0;
 		pages += DIV_ROUND_UP(e->bytes, PAGE_SIZE);
 	}
 	return 0;
+}
+
+int raftblk_rx_step(struct raftblk_conn *conn, bool reserve)
+{
+	struct raftblk_rx *rx = &conn->rx;
+
+	if (!rx->payloads)
+		return rx_head(conn);
+	if (rx->cur == rx->nr)
+		return RX_WHOLE;
+	return rx_alloc(conn, reserve) ?:
+	       rx->head < rx->tail ? rx_from_buffer(rx) : rx_from_socket(conn);
+}
+
+/* ---- the worker ---- */
+
+void raftblk_conn_deliver(struct raftblk_conn *conn, struct raftblk_msg *m)
+{
+	struct raftblk_group *grp = conn->net->grp;
+
+	conn->stat->rx_msgs++;
+	/* The handshake has shown who the sender is, so ignore what the header says. */
+	m->from = conn->peer;
+	m->life = conn->greeting.life;
+	m->to = grp->super.node_id;
+	raftblk_node_call(grp->ini, receive, raftblk_now(), m);
 }
 
 /*
@@ -290,7 +306,7 @@ static void rx_split(struct raftblk_conn *conn)
 		rest.append.mark = 0;
 	rest.nr -= n;
 	rx->msg.nr = n;	/* only entries get here: other messages have one payload */
-	rx_deliver(conn);
+	raftblk_conn_deliver(conn, raftblk_rx_take(rx));
 
 	memmove(rx->ent, rx->ent + n, rest.nr * sizeof(*rx->ent));
 	rx->msg = rest;
@@ -300,39 +316,27 @@ static void rx_split(struct raftblk_conn *conn)
 	rx->payloads = true;
 }
 
-static int rx_payloads(struct raftblk_conn *conn)
+int raftblk_conn_receive_here(struct raftblk_conn *conn, s64 *budget)
 {
 	struct raftblk_rx *rx = &conn->rx;
-	int err;
+	int ret = 0;
 
-	if (rx->cur == rx->nr) {
-		rx_deliver(conn);
-		return 0;
+	while (ret >= 0 && rx->received < *budget && !raftblk_rx_is_bulk(rx)) {
+		ret = raftblk_rx_step(conn, true);
+		if (ret == RX_WHOLE)
+			raftblk_conn_deliver(conn, raftblk_rx_take(rx));
 	}
-	err = rx_alloc(conn);
-	if (err) {
+	conn->stat->rx_bytes += rx->received;
+	*budget -= rx->received;
+	rx->received = 0;
+	switch (ret) {
+	case -ENOBUFS:	/* reading continues when a payload has been freed */
 		if (rx->cur)
 			rx_split(conn);
-		return err;
-	}
-	return rx->head < rx->tail ? rx_from_buffer(rx) : rx_from_socket(conn);
-}
-
-int raftblk_conn_receive(struct raftblk_conn *conn, s64 *budget)
-{
-	u64 before = conn->stat->rx_bytes;
-	int err = 0;
-
-	while (!err && (s64)(conn->stat->rx_bytes - before) < *budget)
-		err = conn->rx.payloads ? rx_payloads(conn) : rx_head(conn);
-	*budget -= conn->stat->rx_bytes - before;
-	switch (err) {
-	case 0:
-		return 1;
+		return 0;
 	case -EAGAIN:
-	case -ENOBUFS:	/* reading continues when a payload has been freed */
 		return 0;
 	default:
-		return err;
+		return ret < 0 ? ret : 1;
 	}
 }
