@@ -28,8 +28,10 @@ void pool_attach(struct node *n, u32 group)
 	trace("node %u: attaches group %u as node %u", n->id, group, front->id);
 	COUNT(attaches);
 	/* A machine has one device for a volume. */
-	if (group && (front == copy || client->client.awaits_device))
+	if (group && (front == copy || client->client.awaits_device)) {
 		node_power_cut(client);
+		client->exists = false;
+	}
 	front->exists = true;
 	node_boot(front);
 	user_attach(front);
