@@ -181,7 +181,12 @@ int raftblk_config_voter_on(const struct raftblk_config *c, u32 machine)
 
 bool raftblk_config_is_joint(const struct raftblk_config *c)
 {
-	return members_with(c, RAFTBLK_MEMBER_OLD) != members_with(c, RAFTBLK_MEMBER_NEW);
+	const struct raftblk_member *m;
+
+	for (m = c->member; m < c->member + c->nr; m++)
+		if (!(m->flags & RAFTBLK_MEMBER_OLD) != !(m->flags & RAFTBLK_MEMBER_NEW))
+			return true;
+	return false;
 }
 
 /* An empty set has no majority, because it must neither elect a leader nor commit anything. */

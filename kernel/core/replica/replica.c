@@ -386,6 +386,7 @@ static bool message_next(struct raftblk_replica *rep, struct raftblk_action *a)
 	u32 i;
 
 	a->type = RAFTBLK_ACT_SEND;
+#pragma GCC unroll 32	/* direct calls are much cheaper than those through the table */
 	for (i = 0; i < ARRAY_SIZE(poll); i++) {
 		if (rep->idle.poll & (1U << i))
 			continue;
@@ -426,6 +427,7 @@ static bool work_next(struct raftblk_replica *rep, struct raftblk_action *a)
 	if (rep->save.urgent)
 		return raftblk_scrub_has_disk(rep) ? raftblk_scrub_next(rep, a) :
 						     raftblk_replica_ckpt_next(rep, a);
+#pragma GCC unroll 32	/* as in message_next() */
 	for (i = 0; i < ARRAY_SIZE(work); i++) {
 		if (rep->idle.work & (1U << i))
 			continue;

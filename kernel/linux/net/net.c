@@ -585,7 +585,8 @@ u32 raftblk_net_ready(struct raftblk_group *grp)
 	u32 i, ready = 0;
 
 	for (i = 0; i < config->nr; i++)
-		ready |= net_ready_to(net, config->member[i].id) << i;
+		if (config->member[i].id != grp->ini->id)
+			ready |= net_ready_to(net, config->member[i].id) << i;
 	if (guest)
 		ready |= net_ready_to(net, guest) << config->nr;
 	return ready;

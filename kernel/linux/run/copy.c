@@ -31,7 +31,8 @@
 
 static u64 test_read_due(struct raftblk_copy *copy)
 {
-	if (copy->testing || raftblk_group_is_stopped(&copy->grp))
+	if (!copy->replica.disk.direct.busy || copy->testing ||
+	    raftblk_group_is_stopped(&copy->grp))
 		return RAFTBLK_NEVER;
 	return raftblk_replica_test_read_due(&copy->replica);
 }
