@@ -279,7 +279,8 @@ static bool block_read(struct raftblk_places *p, u32 block, u64 version,
 		rank[copy] = le64_to_cpu(d->version) + 1;
 		for (i = 0; i < block_units(p, block); i++) {
 			sum[copy] += place_hash(first + i, le32_to_cpu(d->slot[i]));
-			if (rank[copy] > rank[!copy])
+			/* In the tool, pages of the map take no memory until they are written. */
+			if (rank[copy] > rank[!copy] && (d->slot[i] || p->slot[first + i]))
 				raftblk_places_set(p, first + i, le32_to_cpu(d->slot[i]));
 		}
 	}
