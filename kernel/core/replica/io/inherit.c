@@ -39,6 +39,15 @@ static bool may_inherit(struct raftblk_replica *rep, u32 heir, const struct raft
 	       (own->token < w->token && !raftblk_sender_holds(rep, own));
 }
 
+/* A machine has one device.  If both of its ids have claimed it, one of them will stop doing so. */
+static bool both_hold(struct raftblk_replica *rep, u32 heir, const struct raftblk_writer *w)
+{
+	const struct raftblk_writer *own = raftblk_writers_find(&rep->track.writers, heir);
+
+	return raftblk_writer_writes(own) && own->token < w->token &&
+	       raftblk_replica_owner_holds(rep, w->node);
+}
+
 /* @w is a member's row, and has the right.  Return 0 or -EAGAIN. */
 static int pass_on(struct raftblk_replica *rep, const struct raftblk_writer *w)
 {
@@ -48,6 +57,8 @@ static int pass_on(struct raftblk_replica *rep, const struct raftblk_writer *w)
 
 	if (may_inherit(rep, heir, w))
 		e = raftblk_access_entry(RAFTBLK_ACCESS_INHERIT, heir, w->token);
+	else if (heir && both_hold(rep, heir, w))
+		return -EAGAIN;
 	else if (w->node == rep->track.writers.owner.node && !raftblk_notice_has_run_out(rep))
 		return -EAGAIN;
 	return raftblk_replica_propose(rep, &e, &index) ? -EAGAIN : 0;
