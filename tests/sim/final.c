@@ -275,6 +275,23 @@ static void verify_all(void)
 	must(!verify_whole(0)->differ, "what was mended differs again");
 }
 
+/* A pool's client that has long missed the leader fails reads at once, until it has dialled. */
+static bool readers_are_back(void)
+{
+	u64 look = sim.set.params.look_ns;
+	struct node *n;
+
+	for_each_machine(n) {
+		struct node *front = front_of(n);
+		u64 since = ini_of(front)->read.blind_since;
+
+		if (node_counts(n) && node_in_pool(front) && front->is_client && look && since &&
+		    node_now(front) > since + look / 2)
+			return false;
+	}
+	return true;
+}
+
 /*
  * Blocks that no member still has are written again, as a user with a backup would do.  A
  * read only shows the first such block.
@@ -284,6 +301,7 @@ static void read_everywhere(void)
 	struct node *n;
 	u32 nr;
 
+	must(sim_step_until(readers_are_back), "a client does not find its volume");
 	do {
 		for_each_machine(n)
 			if (node_counts(n) && !node_is_witness(n))
