@@ -71,8 +71,10 @@ class Client:
         socket = socket or self.sockets[service.name in ('Node', 'Registration')]
         asks, answers = map(self.factory.GetPrototype, (method.input_type, method.output_type))
         request = json_format.ParseDict(_listed(fields), asks())
-        with grpc.insecure_channel(f'unix:{socket}', [('grpc.use_local_subchannel_pool', 1),
-                                                      ('grpc.enable_http_proxy', 0)]) as channel:
+        # The third option is gRPC's time-out for connecting, which knows of no slow clock.
+        options = [('grpc.use_local_subchannel_pool', 1), ('grpc.enable_http_proxy', 0),
+                   ('grpc.min_reconnect_backoff_ms', int(self.timeout * 1000))]
+        with grpc.insecure_channel(f'unix:{socket}', options) as channel:
             stub = channel.unary_unary(f'/{service.full_name}/{call}', asks.SerializeToString,
                                        answers.FromString)
             try:
