@@ -182,6 +182,8 @@ int raftblk_wish_grant(struct raftblk_replica *rep, u32 node, const struct raftb
 	if (wish->version != w->version)
 		return -EAGAIN;
 	if (wish->kind == RAFTBLK_WISH_OPEN) {
+		if (raftblk_open_is_inherited(rep, node, wish->nonce))
+			return 0;
 		err = rep->super.shard ? may_claim(rep, node, wish) :
 					 raftblk_may_open(rep, node, wish->blind);
 		if (err)

@@ -76,6 +76,14 @@ const struct raftblk_writer *raftblk_row_meant(const struct raftblk_writers *t, 
 	return raftblk_writers_find(t, node);
 }
 
+/* The member has no row afterwards, so the version in its first wish fits again. */
+bool raftblk_open_is_inherited(const struct raftblk_replica *rep, u32 node, u64 nonce)
+{
+	u32 heir = raftblk_ini_may_move(&rep->ini) ? heir_of(rep, node) : 0;
+
+	return heir && nonce && raftblk_writers_find(&rep->track.writers, heir)->nonce == nonce;
+}
+
 int raftblk_inherit_grant(struct raftblk_replica *rep, u32 node,
 			  const struct raftblk_msg_wish *wish)
 {

@@ -150,6 +150,8 @@ bool raftblk_leavers_pass_on(struct raftblk_replica *rep);
 void raftblk_inherit_committed(struct raftblk_replica *rep);
 /* Has the machine of row @w just inherited it, and may its client still be starting? */
 bool raftblk_heir_is_awaited(struct raftblk_replica *rep, const struct raftblk_writer *w);
+/* Was this open of member @node granted already, and has its machine got that right? */
+bool raftblk_open_is_inherited(const struct raftblk_replica *rep, u32 node, u64 nonce);
 
 /* lease.c */
 /* This member has just begun to lead. */
