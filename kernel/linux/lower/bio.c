@@ -58,14 +58,14 @@ static struct shared_bios {
 /**
  * struct lower_bio - a bio of shared[] or lower->bios[]
  * @node: in dev->deferred, if the worker does not submit the bio itself
- * @retry: submits the bio again if the device was busy.  The list would not do for that: from
- *	there, the bio could end and the device be closed before its work item is queued
+ * @work: submits the bio alone.  A second attempt needs that: from the list, the bio could end and
+ *	the device be closed before its work item is queued
  * @attempt: the clone of @bio that is submitted, made again for each attempt
  * @bio: the original
  */
 struct lower_bio {
 	struct llist_node node;
-	struct work_struct retry;
+	struct work_struct work;
 	struct bio attempt;
 	struct bio bio;
 };
@@ -102,7 +102,7 @@ static void attempt_ended(struct bio *attempt)
 	lb->bio.bi_status = status;
 	/* The queue was full, or memory short.  Try again, because the disk has no fault. */
 	if (unlikely(status == BLK_STS_AGAIN || status == BLK_STS_RESOURCE)) {
-		queue_work(io->dev->submitter, &lb->retry);
+		queue_work(io->dev->submitter, &lb->work);
 		return;
 	}
 	if (unlikely(status))
@@ -135,9 +135,9 @@ static void submit(struct lower_bio *lb, blk_opf_t flags)
 	submit_bio(attempt);
 }
 
-static void retry_work(struct work_struct *work)
+static void submit_work(struct work_struct *work)
 {
-	struct lower_bio *lb = container_of(work, struct lower_bio, retry);
+	struct lower_bio *lb = container_of(work, struct lower_bio, work);
 	unsigned int noreclaim = memalloc_noreclaim_save();
 
 	if (lb->bio.bi_status == BLK_STS_RESOURCE)
@@ -189,7 +189,8 @@ static void defer(struct lower_bio *lb, struct raftblk_lower_dev *dev)
  * may wait in spite of the flag.  Some md drivers even report a write with REQ_NOWAIT as successful
  * if it failed on one of their disks.
  *
- * Apply takes that way too.  It is not urgent, and the worker is a volume's busiest thread.
+ * Apply takes that way too.  It is not urgent, and the worker is a volume's busiest thread.  But
+ * programs wait for the log, so its bios do not wait for the end of the round.
  */
 void raftblk_bio_submit(struct bio *bio)
 {
@@ -198,12 +199,14 @@ void raftblk_bio_submit(struct bio *bio)
 	struct raftblk_io *io = bio->bi_private;
 
 	atomic_inc(&io->bios);
-	INIT_WORK(&lb->retry, retry_work);
+	INIT_WORK(&lb->work, submit_work);
 	if (compat_bdev_synchronous(bdev))
 		submit(lb, 0);
 	else if (bio_has_data(bio) && io->dev->prompt && bdev_nowait(bdev) &&
 		 io->kind != RAFTBLK_ACT_APPLY)
 		submit(lb, REQ_NOWAIT);
+	else if (io->kind == RAFTBLK_ACT_LOG_WRITE)
+		queue_work(io->dev->submitter, &lb->work);
 	else
 		defer(lb, io->dev);
 }
