@@ -49,6 +49,7 @@ struct raftblk_published_gate {
  * @gate: says whether direct reads are allowed, see raftblk_copy_gate()
  * @unsettled: counts how often the data area began to hold, for a moment, what no entry has put
  *	there, or a slot was freed.  A direct read during which this changes is done again
+ * @late_reads: direct reads of a shard that are still in flight, although nobody waits for them
  * @direct_begun: number of direct reads that are in flight or have succeeded
  * @direct_reads, @direct_read_bytes: number and size of direct reads that have succeeded
  * @direct_sector: where the last direct read began, on the lower device
@@ -94,6 +95,7 @@ struct raftblk_copy {
 
 	struct raftblk_published_gate gate;
 	atomic_t unsettled;
+	atomic_t late_reads;
 	atomic64_t direct_begun ____cacheline_aligned_in_smp;
 	atomic64_t direct_reads;
 	atomic64_t direct_read_bytes;

@@ -9,6 +9,7 @@ static const struct {
 	unsigned int flags;
 } queue[RAFTBLK_WQS] = {
 	[RAFTBLK_WQ_LOWER] = { "lower", WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM },
+	[RAFTBLK_WQ_LOOK] = { "look", WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM },
 	[RAFTBLK_WQ_NET] = { "net", WQ_UNBOUND | WQ_MEM_RECLAIM },
 	[RAFTBLK_WQ_SEND] = { "send", WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM },
 	[RAFTBLK_WQ_RECEIVE] = { "receive", WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM },

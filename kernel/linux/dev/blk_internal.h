@@ -93,6 +93,7 @@ void raftblk_cache_down(struct raftblk_volume *vol);
  * @bio: the reader's bio
  * @until: when the reader gets an error if the disk has not answered, in raftblk_now() time
  * @own: the bio that goes to the disk, with the separate pages.  It has this struct in bi_private
+ * @late: NULL, or counts this read from when its reader gets that error until the disk answers
  * @work: copies a large read
  * @free: see raftblk_look_end()
  */
@@ -103,13 +104,15 @@ struct raftblk_look {
 	struct bio *bio;
 	u64 until;
 	struct bio *own;
+	atomic_t *late;
 	struct work_struct work;
 	void (*free)(struct raftblk_look *look);
 };
 
 /* Return a bio for @bdev that reads in place of @bio, or NULL if memory is short. */
 struct bio *raftblk_look_begin(struct raftblk_look *look, struct raftblk_gendisk *d,
-			       struct bio *bio, struct block_device *bdev, u64 until);
+			       struct bio *bio, struct block_device *bdev, u64 until,
+			       atomic_t *late);
 /* That bio has ended.  Answer the reader if it still waits, and then call @free.  Any context. */
 void raftblk_look_end(struct raftblk_look *look, void (*free)(struct raftblk_look *look));
 struct bio *raftblk_look(struct raftblk_gendisk *d, struct bio *bio);

@@ -124,7 +124,8 @@ static bool shard_submit(struct raftblk_blk_req *br, const struct raftblk_pass *
 	r->pass.until = raftblk_now() + RAFT_ELECTION_NS;
 	br->clone.bi_end_io = clone_ended;
 	own = raftblk_look_begin(&r->look, br->vol->disk, &br->clone,
-				 raftblk_lower_bdev(pass->copy), r->pass.until);
+				 raftblk_lower_bdev(pass->copy), r->pass.until,
+				 &pass->copy->late_reads);
 	if (!own) {
 		kfree(r);
 		return false;
@@ -145,7 +146,8 @@ static bool shard_read(struct raftblk_blk_req *br)
 	pass.copy = raftblk_shards_borrow(br->vol, br->grp->shard, &pass.epoch);
 	if (!pass.copy)
 		return false;
-	if (pass_get(&pass, &br->req) &&
+	/* Late reads have left the budget, but keep their pages.  So they must not pile up. */
+	if (!atomic_read(&pass.copy->late_reads) && pass_get(&pass, &br->req) &&
 	    raftblk_budget_try(br, PAGE_ALIGN(pass.nsect << SECTOR_SHIFT)) &&
 	    shard_submit(br, &pass))
 		return true;

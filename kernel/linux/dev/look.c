@@ -48,6 +48,8 @@ static bool looks_expire(struct raftblk_looks *looks, u64 now, struct bio_list *
 			continue;
 		list_del_init(&look->link);
 		bio_list_add(late, look->bio);
+		if (look->late)
+			atomic_inc(look->late);
 	}
 	left = !list_empty(&looks->list);
 	spin_unlock_irq(&looks->lock);
@@ -65,7 +67,7 @@ static void looks_late(struct work_struct *work)
 
 	raftblk_for_each(looks, d->looks)
 		if (looks_expire(looks, now, &late))
-			queue_delayed_work(raftblk_wq[RAFTBLK_WQ_LOWER], &d->looks_late, LATE);
+			queue_delayed_work(raftblk_wq[RAFTBLK_WQ_LOOK], &d->looks_late, LATE);
 	while ((bio = bio_list_pop(&late))) {
 		bio->bi_status = BLK_STS_TIMEOUT;
 		bio_endio(bio);
@@ -90,6 +92,8 @@ static void look_finish(struct raftblk_look *look)
 		else
 			bio_copy_data(look->bio, own);
 		bio_endio(look->bio);
+	} else if (look->late) {
+		atomic_dec(look->late);
 	}
 	look_free_pages(own);
 	look->free(look);
@@ -108,7 +112,7 @@ void raftblk_look_end(struct raftblk_look *look, void (*free)(struct raftblk_loo
 		return;
 	}
 	INIT_WORK(&look->work, look_finish_work);
-	queue_work(raftblk_wq[RAFTBLK_WQ_LOWER], &look->work);
+	queue_work(raftblk_wq[RAFTBLK_WQ_LOOK], &look->work);
 }
 
 static void look_free(struct raftblk_look *look)
@@ -152,7 +156,8 @@ static struct bio *look_bio(const struct bio *bio, struct block_device *bdev)
 }
 
 struct bio *raftblk_look_begin(struct raftblk_look *look, struct raftblk_gendisk *d,
-			       struct bio *bio, struct block_device *bdev, u64 until)
+			       struct bio *bio, struct block_device *bdev, u64 until,
+			       atomic_t *late)
 {
 	struct bio *own = look_bio(bio, bdev);
 
@@ -160,13 +165,14 @@ struct bio *raftblk_look_begin(struct raftblk_look *look, struct raftblk_gendisk
 		return NULL;
 	own->bi_private = look;
 	*look = (struct raftblk_look){ .disk = d, .bio = bio, .until = until, .own = own };
+	look->late = late;
 	look->looks = &d->looks[raw_smp_processor_id() % RAFTBLK_LOOK_LISTS];
 	spin_lock_irq(&look->looks->lock);
 	list_add_tail(&look->link, &look->looks->list);
 	spin_unlock_irq(&look->looks->lock);
 	/* The test writes to no shared line.  A work that is pending has yet to take that lock. */
 	if (!delayed_work_pending(&d->looks_late))
-		queue_delayed_work(raftblk_wq[RAFTBLK_WQ_LOWER], &d->looks_late, LATE);
+		queue_delayed_work(raftblk_wq[RAFTBLK_WQ_LOOK], &d->looks_late, LATE);
 	return own;
 }
 
@@ -188,7 +194,7 @@ struct bio *raftblk_look(struct raftblk_gendisk *d, struct bio *bio)
 		return bio;
 	own = raftblk_look_begin(look, d, bio, bio->bi_bdev,
 				 !ms || READ_ONCE(d->session) ? U64_MAX :
-				 raftblk_now() + ms * PATIENCE * RAFTBLK_NSEC_PER_MSEC);
+				 raftblk_now() + ms * PATIENCE * RAFTBLK_NSEC_PER_MSEC, NULL);
 	if (!own) {
 		kfree(look);
 		return bio;

@@ -12,7 +12,7 @@
  * @unsettled: the same for copy->unsettled
  * @bio: for the lower device
  * @until: nobody waits for @bio after this time
- * @work: submits this read and those from @next on, see defer.c
+ * @next: in its batch, see defer.c
  */
 struct raftblk_pass {
 	struct raftblk_copy *copy;
@@ -23,7 +23,6 @@ struct raftblk_pass {
 	struct bio *bio;
 	u64 until;
 	struct raftblk_pass *next;
-	struct work_struct work;
 };
 
 /**
