@@ -126,7 +126,7 @@ void raftblk_writeback_end(struct raftblk_writeback *wb, struct raftblk_writebac
 	list_del(at);
 	if (write->req->status)
 		WRITE_ONCE(wb->lost, wb->lost + 1);
-	smp_wmb();	/* pairs with the callers of raftblk_writeback_may_hold() that have no lock */
+	smp_wmb();	/* pairs with lockless callers of raftblk_writeback_may_hold() */
 	buckets_add(wb, write, -1);
 	/* Flushes end when no write is left before them.  A loss ends all that wait. */
 	list_for_each_entry_safe(item, n, &wb->items, link) {

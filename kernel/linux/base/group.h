@@ -187,7 +187,7 @@ static inline bool raftblk_group_is_bare(const struct raftblk_group *grp)
 /* A witness has no data area, so nobody can open the device here. */
 static inline bool raftblk_group_is_witness(const struct raftblk_group *grp)
 {
-	return !grp->super.data_sectors && raftblk_group_is_copy(grp);
+	return !READ_ONCE(grp->super.data_sectors) && raftblk_group_is_copy(grp);
 }
 
 /* Was the core stopped?  Then the worker must no longer touch the connections. */

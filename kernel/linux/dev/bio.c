@@ -112,7 +112,7 @@ void raftblk_blk_end(struct raftblk_blk_req *br, blk_status_t status)
 	if (bio) {
 		/* Do not overwrite an error with OK: a part that was split off may have set it. */
 		if (status)
-			bio->bi_status = status;
+			WRITE_ONCE(bio->bi_status, status);
 		bio_endio(bio);
 	}
 	percpu_ref_put(&d->live);

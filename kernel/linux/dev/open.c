@@ -172,7 +172,7 @@ static int session_begin(struct raftblk_volume *vol, bool wary)
 		return -EBUSY;
 	}
 	raftblk_cache_open(vol);
-	d->session = true;
+	WRITE_ONCE(d->session, true);
 	return 0;
 }
 
@@ -201,7 +201,7 @@ static void session_review(struct raftblk_volume *vol, bool held)
 		return;
 	raftblk_cache_close(vol);
 	invalidate_bdev(d->gd->part0);
-	d->session = false;
+	WRITE_ONCE(d->session, false);
 	give_back(vol);
 }
 

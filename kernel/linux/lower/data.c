@@ -234,7 +234,7 @@ static enum raftblk_zeroing zero_how(const struct raftblk_lower *lower, u8 op)
 
 static bool inside_data_area(const struct raftblk_copy *copy, u64 sector, u32 nsect)
 {
-	u64 size = copy->grp.super.data_sectors;
+	u64 size = READ_ONCE(copy->grp.super.data_sectors);
 
 	return nsect <= size && sector <= size - nsect;
 }

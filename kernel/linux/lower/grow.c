@@ -109,7 +109,7 @@ static int grow_prepare(struct raftblk_copy *copy, struct raftblk_grow_op *g)
 	int err;
 
 	if (g->sectors > room) {
-		g->room = room;
+		WRITE_ONCE(g->room, room);
 		return -ENOSPC;
 	}
 	err = grow_alloc_map(copy, g) ?: grow_zero_tail(copy, g, end);
@@ -149,7 +149,7 @@ static void grow_ended(struct raftblk_group *grp, struct raftblk_task *task, boo
 		grp_err(&copy->grp, "the volume cannot grow: error %d while preparing the new part of %s; check the disk, and run 'raftblk resize' again\n",
 			-g->status, copy->path);
 	if (!g->status) {
-		copy->grp.super.data_sectors = g->sectors;
+		WRITE_ONCE(copy->grp.super.data_sectors, g->sectors);
 		grp_info(&copy->grp, "%s now has room for a volume of %llu MiB\n", copy->path,
 			 g->sectors >> 11);
 	}

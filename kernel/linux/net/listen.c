@@ -337,7 +337,7 @@ static void listener_data_ready(struct sock *sk)
 
 	read_lock_bh(&sk->sk_callback_lock);
 	l = sk->sk_user_data;
-	if (l && sk->sk_state == TCP_LISTEN)
+	if (l && READ_ONCE(sk->sk_state) == TCP_LISTEN)
 		queue_delayed_work(l->queue, &l->accept, 0);
 	read_unlock_bh(&sk->sk_callback_lock);
 }

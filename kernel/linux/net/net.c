@@ -131,7 +131,7 @@ void raftblk_net_stop(struct raftblk_group *grp)
 	u32 i;
 
 	spin_lock(&net->lock);
-	net->stopping = true;
+	WRITE_ONCE(net->stopping, true);
 	spin_unlock(&net->lock);
 	raftblk_unlisten(net);
 	raftblk_sockset_close(&net->guests);
@@ -217,7 +217,7 @@ void raftblk_net_knocked(struct raftblk_net *net, const struct raftblk_handshake
 		if (net->link[i].id != h->peer_id)
 			continue;
 		net->link[i].knock = h->theirs;
-		net->knocked = true;
+		WRITE_ONCE(net->knocked, true);
 		raftblk_group_kick(net->grp);
 	}
 	spin_unlock(&net->lock);
@@ -326,7 +326,7 @@ static void net_take_incoming(struct raftblk_net *net)
 	LIST_HEAD(list);
 
 	/* If a connection is added after this check, the kick that follows causes another round. */
-	if (list_empty_careful(&net->incoming))
+	if (list_empty(&net->incoming))
 		return;
 	spin_lock(&net->lock);
 	list_splice_init(&net->incoming, &list);

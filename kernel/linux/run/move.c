@@ -33,6 +33,7 @@ static void swap_places(void *arg)
 {
 	struct move *m = arg;
 
+	m->vol->moved_token = m->copy->ini->move.token;
 	WRITE_ONCE(m->bare->root, m->copy);
 	WRITE_ONCE(m->copy->vol, m->bare);
 	set_bit(RAFTBLK_GRP_BARE, &m->copy->flags);
@@ -51,7 +52,6 @@ static int in_copy_worker(struct raftblk_group *copy, void *arg)
 		atomic_add(!req->peer, &m->vol->reads_left);
 	raftblk_blk_take(copy);
 	raftblk_client_inherit(raftblk_client_of(m->client->ini), raftblk_now(), copy->ini);
-	m->vol->moved_token = copy->ini->move.token;
 	raftblk_table_swap(copy, m->client, swap_places, m);
 	return 0;
 }
