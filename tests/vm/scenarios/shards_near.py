@@ -34,8 +34,12 @@ def received(node):
 
 
 def reads_own_disk(node, oracle):
-    """The first pass gives the copies time to apply.  Even the loopback would count the second."""
-    oracle.verify(node)
+    """Only applied blocks are read from the disk.  Even the loopback would count other reads."""
+    def has_applied():
+        before = direct_reads(node)
+        node.run(f'dd if={DEVICE} of=/dev/null bs=32k count={oracle.blocks} iflag=direct')
+        return direct_reads(node) - before >= oracle.blocks
+    node.lab.wait(has_applied, 60, 'the copies to apply', every=0.5)
     before = received(node)
     oracle.verify(node)
     count = received(node) - before
