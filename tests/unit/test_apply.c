@@ -224,20 +224,27 @@ REPLICA_TEST(read_beside, "only a read of blocks that are not applied needs the 
 	check(goes_past(0, 96) && !goes_past(100, 1));
 }
 
-REPLICA_TEST(batch_paced, "while writes come, a batch is written a little faster than they are")
+/* Write 200 sectors, @step apart.  Return the most entries that were applied during one write. */
+static u32 largest_group(u32 step)
 {
 	u32 i, before, most = 0;
 
 	waiting();
 	for (i = 0; i < 200; i++) {
 		before = W1->count[RAFTBLK_ACT_APPLY];
-		write_ok(i, 1, 1);
+		write_ok(i * step, 1, 1);
 		most = max(most, W1->count[RAFTBLK_ACT_APPLY] - before);
 	}
 	check(raftblk_batch_bytes(&W1->rep) >= 4 * 4096);
-	check(most == 2 && W1->count[RAFTBLK_ACT_APPLY] > 128);
+	check(W1->count[RAFTBLK_ACT_APPLY] > 128);
 	pass(60);
 	check(W1->rep.applied.index == W1->rep.log.last);
+	return most;
+}
+
+REPLICA_TEST(batch_paced, "while writes come, a batch is written a little faster than they are")
+{
+	check(largest_group(2) == 2);
 }
 
 REPLICA_TEST(relieve_requests, "when only requests wait for memory, entries are applied without a read")

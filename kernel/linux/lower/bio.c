@@ -189,7 +189,7 @@ static void defer(struct lower_bio *lb, struct raftblk_lower_dev *dev)
  * may wait in spite of the flag.  Some md drivers even report a write with REQ_NOWAIT as successful
  * if it failed on one of their disks.
  *
- * Apply takes that way too.  It is not urgent, and the worker is a volume's busiest thread.  But
+ * Apply takes that way too, because it is not urgent, and all requests pass the worker.  But
  * programs wait for the log, so its bios do not wait for the end of the round.
  */
 void raftblk_bio_submit(struct bio *bio)
