@@ -104,7 +104,8 @@ class Lab:
         self.kernel = (Kernel.debugging() if about['debug']
                        else Kernel.stock(about['kernel']))
         about['mem'] = about['mem'] or (768 if self.kernel.debug or self.kernel.arch else 384)
-        about['smp'] = about['smp'] or (2 if self.kernel.debug and not about['short'] else 1)
+        about['smp'] = (self.kernel.smp or about['smp']
+                        or (2 if self.kernel.debug and not about['short'] else 1))
         self.initrd = self.kernel.initramfs(about['bench'])
         self.host = {'kvm': False} if self.kernel.arch else host.facts(self._trial)
         if about['counted']:

@@ -7,7 +7,7 @@ It may also say, as plain assignments:
     MODULE = False      it does without raftblk.ko
     DEBUG = True        it belongs to the selection for the debug kernel
     LONG = True         a short run leaves it out
-    STOCK = False       it only runs on the debug kernel
+    STOCK = False       it only runs on a kernel with checks
     VARIANTS = {...}    further scenarios by their names.  Each has a TITLE, the ARGS of run(),
                         and perhaps changes to LAB.  They are LONG, and not DEBUG
 """
