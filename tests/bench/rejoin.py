@@ -27,6 +27,9 @@ def miss(system, device, size, offset):
 def measure(system, place, row, size, offset):
     """The figures of the member's disk, from the middle of the catch-up."""
     lab, away = system.lab, system.members[-1]
+    # Otherwise it would also fetch what the row before has written, and that is not scattered.
+    lab.wait(lambda: (state := system.status(away))['checkpoint'] == state['last'], 60,
+             'a checkpoint')
     away.raftblk('down', system.name, timeout=120)
     miss(system, system.device(), size, offset)
     lab.wait(lambda: system.level(system.members[:-1]), 120, 'the others to apply all')
@@ -44,10 +47,12 @@ def measure(system, place, row, size, offset):
         system.wait_level()
         if gauge.read().written - window.end.written < BEGUN * WORKLOAD.bytes:
             raise ValueError('the catch-up has ended before its window')
-    if not system.status(away)['stats']['fetches']:
+    fetched = system.status(away)['stats']['fetch_bytes'] / WORKLOAD.bytes
+    if not fetched:
         raise ValueError('the member has got all from the log, without a catch-up')
     blocks = (window.end.written - window.begin.written) / WORKLOAD.bytes
-    return {'rate': blocks / (window.end.time - window.begin.time), **window.figures(blocks)}
+    return {'rate': blocks / (window.end.time - window.begin.time), **window.figures(blocks),
+            'fetched_per_missed': fetched / MISSED}
 
 
 def await_blocks(gauge, blocks):

@@ -19,6 +19,12 @@ def sources():
     return digest.hexdigest()
 
 
+def setup(rows, figure):
+    """The row of a figure, without the clocks of the other systems."""
+    row = rows[figure['workload']]
+    return {**row, 'slow': row.get('slow', {}).get(figure['system'])}
+
+
 class Unfinished:
     """Other settings, or another module, have another file."""
 
@@ -36,7 +42,7 @@ class Unfinished:
             return {}
         then = data['conditions']['workloads']
         return {**data, 'results': [one for one in data['results']
-                                    if then[one['workload']] == self.rows[one['workload']]]}
+                                    if setup(then, one) == setup(self.rows, one)]}
 
     def store(self, data):
         os.makedirs(os.path.dirname(self.path), exist_ok=True)
