@@ -16,6 +16,7 @@ import hashlib
 import hmac
 import os
 import random
+import re
 import socket
 import struct
 import sys
@@ -32,7 +33,10 @@ CHALLENGE_BYTES = 64 + GREETING.size + 32
 OFFER = struct.Struct("<16sIB3xQI4x32s")
 INTRODUCTION = struct.Struct(f"<{GREETING.size}sB7x")
 PLAIN, GCM = 1, 2       # its flags: the sender wants no records; it offers AES-256-GCM
-FEATURES = 0x1bff00     # all of feature.h
+with open(os.path.join(os.path.dirname(os.path.realpath(__file__)),
+                       "../../../kernel/uapi/raftblk_disk.h"), encoding="utf-8") as uapi:
+    FEATURES = sum(int(bit, 16) for bit in
+                   re.findall(r"#define RAFTBLK_FEATURE_(?!BITS)\w+\s+(0x[0-9a-f]+)", uapi.read()))
 PROVEN = CHALLENGE_BYTES - 32       # bytes that the server's proof covers
 HELLO_T, CHALLENGE_T, RESPONSE_T, WELCOME_T, REFUSED_T = 64, 65, 66, 67, 68
 OFFER_T, NOISE_1_T, NOISE_2_T, NOISE_3_T, VERDICT_T = 70, 71, 72, 73, 74
