@@ -214,9 +214,10 @@ static int sock_open(u8 family, struct socket **out)
 	sock_set_flag((*out)->sk, SOCK_MEMALLOC);
 	/*
 	 * GFP_NOIO, because allocating memory for packets must not wait until dirty pages are
-	 * written.  They may have to be written to this very device.
+	 * written.  They may have to be written to this very device.  So an allocation may fail,
+	 * and needs no warning: the sender tries again.
 	 */
-	(*out)->sk->sk_allocation = GFP_NOIO | __GFP_MEMALLOC;
+	(*out)->sk->sk_allocation = GFP_NOIO | __GFP_MEMALLOC | __GFP_NOWARN;
 	return 0;
 }
 
