@@ -26,10 +26,13 @@ def hang(lab, node):
     """
     node.run('echo 4 > /sys/block/vda/queue/nr_requests')
     node.run('echo 0 > /proc/sys/kernel/hung_task_timeout_secs')    # they hang on purpose
-    node.detach(READ)
-    lab.wait(lambda: inflight(node), 60, 'the reads to begin')
+    queues = lab.about['smp']       # each processor has its own
+    for processor in range(queues):
+        node.detach(f'{READ} --cpus_allowed={processor} --write_iolog=/tmp/reads{processor}')
+    lab.wait(lambda: all(node.run(f'grep -q " read " /tmp/reads{processor}', check=False).rc == 0
+                         for processor in range(queues)), 60, 'the reads to begin')
     node.disks[0].process.signal(signal.SIGSTOP)
-    lab.wait(lambda: inflight(node) >= 3, 10, 'the queue to be full')
+    lab.wait(lambda: inflight(node) >= 4 * queues - 1, 10, 'the queue to be full')
     for i in range(4):
         node.detach(f'dd if=/dev/zero of={DEVICE} bs=4k count=1 oflag=direct conv=notrunc seek={i}')
     lab.wait(lambda: 'get_tag' in node.run(SUBMITTER, check=False).out, 20, 'a write to wait')

@@ -25,7 +25,7 @@ fill 1 & fill 2 & fill 3 & fill 4 & wait
 for file in /tmp/hog/*.1; do
         cmp $file /tmp/hog/0
 done
-sed -n 's/^pswpout //p' /proc/vmstat
+awk '/raftblk/ { print $4 / 4 }' /proc/swaps
 '''
 
 
@@ -47,7 +47,7 @@ def run(lab, client=False):
     filling.wait(300)
     expect(f'filling memory ({filling.err.strip()})', filling.rc, 0)
     pages = int(filling.out)
-    print(f'# {pages} pages were swapped out', flush=True)
+    print(f'# {pages} pages are swapped out', flush=True)
     expect('swapped out', pages > 1000)
     first.run(f'umount /tmp/hog && swapoff {DEVICE}', timeout=60)
     finish(lab, members)
