@@ -69,6 +69,8 @@ must mount "$BD" /mnt/vol
 must noise /mnt/vol/file $((6 << 20))
 must umount /mnt/vol
 must mount -o ro "$BD" /mnt/vol
+# Load the file's extents now.  They go through the device's own page cache, and so may time out.
+must dd if=/mnt/vol/file of=/dev/null bs=1M iflag=direct
 must dmsetup suspend --noflush --nolockfs hole
 cat /mnt/vol/file > /dev/null 2> $TMP/killed & killed=$!
 # The blocks before the hole are read without trouble, but that may take a moment as well.

@@ -59,11 +59,12 @@ B="8 24 40 128 $((second + 16)) $((vmap + 8))"
 	scrub "copies B" 13/13
 	rot $A $B
 	scrub "both copies" 25/25
-	rot 16
+	# The superblock is checked last.  A verify before that would join the pass that runs.
+	rot 16 0
 	inject $name scrub_read 2
 	inject $name scrub_write 1
-	scrub "a block that cannot be read or written" 26/25
-	scrub "the next verify" 27/26
+	scrub "a block that cannot be read or written" 27/26
+	scrub "the next verify" 28/27
 	check "the member goes on" is_ok
 	must raftblk down $name
 
