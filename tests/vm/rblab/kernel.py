@@ -20,7 +20,7 @@ class Kernel:
         self.machine = about['machine']
         self.arch = about.get('arch')       # None: x86-64, like this machine
         self.debug = about['debug']
-        self.smp = about.get('smp')         # None: the test chooses the number of processors
+        self.finds_races = self.release.endswith('-kcsan')
         self.image = f'{folder}/{about["image"]}'
 
     @classmethod

@@ -104,7 +104,7 @@ class Lab:
         self.kernel = (Kernel.debugging() if about['debug']
                        else Kernel.stock(about['kernel']))
         about['mem'] = about['mem'] or (768 if self.kernel.debug or self.kernel.arch else 384)
-        about['smp'] = (self.kernel.smp or about['smp']
+        about['smp'] = (4 if self.kernel.finds_races else about['smp']
                         or (2 if self.kernel.debug and not about['short'] else 1))
         self.initrd = self.kernel.initramfs(about['bench'])
         self.host = {'kvm': False} if self.kernel.arch else host.facts(self._trial)

@@ -117,4 +117,5 @@ def main():
 
 
 if __name__ == '__main__':
-    main()
+    from . import scenario      # Otherwise Skip here would be another class than the scenarios'.
+    scenario.main()
