@@ -261,12 +261,19 @@ static void thin_narrow(const struct device *dev, u64 *offset, u64 *len)
 	*len = end > *offset ? end - *offset : 0;
 }
 
-/* Blocks of the pool that are only partly covered stay as they are. */
+/*
+ * Blocks of the pool that are only partly covered stay as they are.  So leave out partly covered
+ * pages: Linux would zero that part in its cache alone, and write_zeros() would believe the cache.
+ */
 static void thin_discard(const struct device *dev, u64 offset, u64 len)
 {
+	u64 page = sysconf(_SC_PAGESIZE), start, end;
+
 	thin_narrow(dev, &offset, &len);
-	if (len)
-		ioctl(dev->fd, BLKDISCARD, (u64[]){ offset, len });
+	start = round_up(offset, page);
+	end = round_down(offset + len, page);
+	if (start < end)
+		ioctl(dev->fd, BLKDISCARD, (u64[]){ start, end - start });
 }
 
 bool device_thin_free(const struct device *dev)
