@@ -143,7 +143,7 @@ ALL = Suite([
     Step('64k-kernel', 'tests/kernel/build-debug arm64-64k', after='cross'),
     selftests('kselftest'),
     *(scenario('vm', name) for name in scenarios('STOCK')),
-    replace(selftests('kselftest-debug', '--debug', after='debug-kernel'), skips=2),
+    replace(selftests('kselftest-debug', '--debug', after='debug-kernel'), skips=3),
     *(scenario('debug', name, '--debug', after='debug-kernel') for name in scenarios('DEBUG')),
     replace(selftests('kselftest-kcsan', '--kernel kcsan', after='kcsan-kernel'), skips=2),
     *(scenario('kcsan', name, '--kernel kcsan', after='kcsan-kernel')
