@@ -153,7 +153,7 @@ ALL = Suite([
     selftests('kselftest-7.2', '--kernel sid', after='sid'),
     scenario('vm-7.2', 'kill_leader', '--kernel sid --short', after='sid'),
     selftests('kselftest-arm64', '--kernel arm64', after='cross'),
-    replace(selftests('kselftest-64k', '--kernel arm64-64k', after='64k-kernel'), skips=2),
+    replace(selftests('kselftest-64k', '--kernel arm64-64k', after='64k-kernel'), skips=3),
     scenario('vm-64k', 'kill_leader', '--kernel arm64-64k --short', after='64k-kernel'),
     *(scenario('debian-13', name, '--suite trixie') for name in ON_DEBIAN_13),
     UNIT,

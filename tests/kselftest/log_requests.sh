@@ -4,6 +4,8 @@
 . ./lib.sh
 
 null_nvme 512
+[ "$(cat /sys/block/nullb0/queue/virt_boundary_mask)" = 4095 ] ||
+	skip_all "with large pages, null_blk is stricter than NVMe"
 
 create vol /dev/nullb0 --log-size 8M --size 16M
 noise $TMP/noise 4096

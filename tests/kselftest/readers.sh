@@ -36,7 +36,8 @@ soon "until it closes" owner 0
 holder=$(raftblk hold "$BD")
 keeps "'raftblk hold' keeps it"
 check "and is named" names "held by process $holder (raftblk)"
-must mkfs.ext4 -q "$BD"
+# With pages of 64 KiB, Linux 6.1 cannot mount so small a journal twice on an open disk.
+must mkfs.ext4 -q -O ^has_journal "$BD"
 must mount "$BD" /mnt/vol
 must umount /mnt/vol
 keeps "also across a mount"

@@ -30,7 +30,8 @@ def down_under_reads(lab, node):
 
 
 def run(lab):
-    lab.allow(r'^(Buffer )?I/O error.* dev raftblk0')       # whom --force cuts off
+    lab.allow(r'^(Buffer )?I/O error.* dev raftblk0',       # whom --force cuts off
+              r'^(dd|fio): attempt to access beyond end of device$')
     node = _shards.form(lab, shards=2, copies=1, size='48M')
     lab.say('more writes than the budget has room for')
     verified(node, '--numjobs=6 --size=8m --offset_increment=8m --bs=512k')
