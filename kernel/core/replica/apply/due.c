@@ -112,7 +112,7 @@ static bool extends_run(const struct raftblk_replica *rep)
 	const struct raftblk_batch_item *item = &ap->batch[ap->begun];
 
 	return ap->in_run && item[-1].sector + item[-1].nsect == item->sector &&
-	       -credit(rep) < raftblk_batch_bytes(rep) / OVERDRAFT_PART;
+	       (u64)-credit(rep) < raftblk_batch_bytes(rep) / OVERDRAFT_PART;
 }
 
 /*
