@@ -240,6 +240,42 @@ REPLICA_TEST(batch_paced, "while writes come, a batch is written a little faster
 	check(W1->rep.applied.index == W1->rep.log.last);
 }
 
+/* With a log of 64 MiB, how many blocks that are @step sectors apart get their turn together? */
+static u32 largest_group(u32 step)
+{
+	const struct raftblk_entry e = { .op = RAFTBLK_OP_WRITE, .nsect = 8, .bytes = 4096 };
+	struct raftblk_replica *rep = &W1->rep;
+	struct raftblk_apply *ap = &rep->apply;
+	u32 i, before, most = 0;
+
+	waiting();
+	rep->log.ring_sectors = 131072;
+	rep->params.cache_bytes = 32 << 20;
+	rep->params.backlog_bytes = 32 << 20;
+	ap->wait_until = RAFTBLK_NEVER;
+	for (i = 0; i < 128; i++)
+		ap->batch[i] = (struct raftblk_batch_item){ .sector = i * step, .nsect = 8 };
+	raftblk_due_clear_credit(rep);
+	for (i = 0; i < 64; i++) {
+		rep->track.unapplied_bytes += e.bytes;
+		for (before = ap->begun; raftblk_entry_has_turn(rep, &e);)
+			ap->begun++;
+		most = max(most, ap->begun - before);
+	}
+	check(ap->begun >= 80 && ap->begun <= 80 + 16);
+	return most;
+}
+
+REPLICA_TEST(batch_scattered, "scattered blocks of a batch do not pile up before a write of the log")
+{
+	check(largest_group(16) == 2);
+}
+
+REPLICA_TEST(batch_adjacent, "adjacent blocks of a batch start together, so that they merge")
+{
+	check(largest_group(8) >= 16);
+}
+
 REPLICA_TEST(relieve_requests, "when only requests wait for memory, entries are applied without a read")
 {
 	u64 base = gathering();

@@ -225,8 +225,7 @@ static void batch_begin(struct raftblk_replica *rep)
 	struct raftblk_entry *e;
 	u32 i;
 
-	ap->credit = 0;
-	ap->slice = 0;
+	raftblk_due_clear_credit(rep);
 	raftblk_pending_turn(&ap->pending);
 	batch_gather(rep);
 	ap->nr_batch = raftblk_batch_choose(ap->batch, ap->nr_batch, &ap->overlap);

@@ -22,6 +22,8 @@ void raftblk_apply_committed(struct raftblk_replica *rep, const struct raftblk_e
 void raftblk_apply_hurry(struct raftblk_replica *rep);
 /* How many bytes gather before a batch begins, if nobody waits for them to be applied. */
 u64 raftblk_batch_bytes(const struct raftblk_replica *rep);
+/* A batch begins.  Only entries that are appended from now on let it write. */
+void raftblk_due_clear_credit(struct raftblk_replica *rep);
 /* Note how far entries may be applied.  Call this before the next two. */
 void raftblk_due_follow(struct raftblk_replica *rep);
 bool raftblk_batch_is_due(struct raftblk_replica *rep);

@@ -8,8 +8,8 @@
  */
 #include "apply.h"
 
-/* The credit is spent in slices of this part of a batch, so that neighbours still merge. */
-#define SLICES		128
+/* Adjacent entries may be ahead of the credit by this part of a batch, so that they still merge. */
+#define OVERDRAFT_PART	128
 
 u64 raftblk_batch_bytes(const struct raftblk_replica *rep)
 {
@@ -51,13 +51,11 @@ void raftblk_apply_committed(struct raftblk_replica *rep, const struct raftblk_e
 
 	if (raftblk_replica_is_witness(rep))
 		return;
-	if (raftblk_entry_is_data(e)) {
+	if (raftblk_entry_is_data(e))
 		raftblk_pending_add(&ap->pending, e, index);
-		ap->credit += raftblk_apply_bytes(rep, e) * 5 / 4;
-	} else if (e->op == RAFTBLK_OP_CONFIG || e->op == RAFTBLK_OP_RESIZE ||
-		   e->op == RAFTBLK_OP_SECTIONS) {
+	else if (e->op == RAFTBLK_OP_CONFIG || e->op == RAFTBLK_OP_RESIZE ||
+		 e->op == RAFTBLK_OP_SECTIONS)
 		ap->urgent = index;
-	}
 }
 
 void raftblk_due_follow(struct raftblk_replica *rep)
@@ -86,18 +84,50 @@ static bool is_paced(struct raftblk_replica *rep)
 	       !is_awaited(rep) && !raftblk_due(rep, rep->apply.wait_until);
 }
 
+/*
+ * An entry earns its credit when it is appended.  So the batch's writes start behind that entry's
+ * write to the log, and not just before the next one.
+ */
+static u64 earned_bytes(const struct raftblk_replica *rep)
+{
+	return rep->track.unapplied_bytes * 5 / 4;
+}
+
+/* The bytes that the batch may write now */
+static s64 credit(const struct raftblk_replica *rep)
+{
+	return earned_bytes(rep) - rep->apply.spent_bytes;
+}
+
+void raftblk_due_clear_credit(struct raftblk_replica *rep)
+{
+	rep->apply.spent_bytes = earned_bytes(rep);
+	rep->apply.in_run = false;
+}
+
+/* Would the next entry of the batch merge with one that is starting now? */
+static bool extends_run(const struct raftblk_replica *rep)
+{
+	const struct raftblk_apply *ap = &rep->apply;
+	const struct raftblk_batch_item *item = &ap->batch[ap->begun];
+
+	return ap->in_run && item[-1].sector + item[-1].nsect == item->sector &&
+	       (u64)-credit(rep) < raftblk_batch_bytes(rep) / OVERDRAFT_PART;
+}
+
+/*
+ * Scattered entries start as soon as they have credit.  If they went in groups, the next write of
+ * the log would wait behind a group on a disk that limits its requests.
+ */
 bool raftblk_entry_has_turn(struct raftblk_replica *rep, const struct raftblk_entry *e)
 {
 	struct raftblk_apply *ap = &rep->apply;
 
 	if (ap->writing_bytes >= rep->params.apply_bytes)
 		return false;
-	if (ap->slice <= 0 && ap->credit > raftblk_batch_bytes(rep) / SLICES) {
-		ap->slice += ap->credit;
-		ap->credit = 0;
-	}
-	if (ap->slice <= 0)
+	ap->in_run = credit(rep) > 0 || extends_run(rep);
+	if (!ap->in_run)
 		return !is_paced(rep);
-	ap->slice -= raftblk_apply_bytes(rep, e);
+	ap->spent_bytes += raftblk_apply_bytes(rep, e);
 	return true;
 }
