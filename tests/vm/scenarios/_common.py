@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0
 """Functions shared by the scenarios."""
 
+import lzma
 import os
+import re
+import subprocess
 import time
 
 from rblab.compare import compare_data_areas, compare_maps
@@ -37,6 +40,17 @@ def shell_refused(node, command, why, code=None):
 def each(nodes, act, *args):
     """Call act(node, *args) for all at the same time."""
     Together([lambda node=node: act(node, *args) for node in nodes]).join()
+
+
+def modprobe(node, name):
+    """Load a module that the machines' image lacks."""
+    kernel = node.lab.kernel
+    said = subprocess.check_output(['modprobe', '-d', kernel.folder, '-S', kernel.release,
+                                    '--show-depends', '--ignore-install', name], text=True)
+    for path in re.findall(r'^insmod (\S+)', said, re.M):
+        with (lzma.open if path.endswith('.xz') else open)(path, 'rb') as module:
+            node.run(f'cat >/run/m.ko; [ -e /sys/module/{os.path.basename(path).split(".")[0]} ] '
+                     '|| insmod /run/m.ko', input=module.read(), timeout=120)
 
 
 def form(lab, log='64M', create=(), members=None):
