@@ -75,6 +75,7 @@ enum opt_id {
 	OPT_EVERY,
 	OPT_ON,
 	OPT_TO,
+	OPT_DETACH,
 	OPT_MAX
 };
 

@@ -15,7 +15,7 @@ static int delete_pooled(struct target *t, const struct args *a)
 	struct pool_volume v;
 	const char *warning = FORMAT("This destroys all data of %s, on all machines.", t->typed);
 	int ret = target_open_pool(t) ?: pool_check_member(p) ?: pool_find_volume(p, t->name, &v) ?:
-		  pooled_check_deletion(p, &v, force);
+		  pooled_check_deletion(p, &v, force || a->opt[OPT_DETACH]);
 
 	if (!ret && !a->opt[OPT_YES])
 		ret = confirm_if_terminal(warning, "volume", t->name);
@@ -34,6 +34,8 @@ static int refuse_other(struct target *t, const struct args *a)
 
 static const struct opt delete_opts[] = {
 	OPT_DEF_YES,
+	{ OPT_DETACH, "detach", NULL, "end its devices on other machines, unless one is open for writing",
+	  FOR_ALL },
 	{ OPT_FORCE, "force", NULL, "go on even if the volume is in use, or has no majority", FOR_ALL },
 	OPT_END
 };
@@ -51,6 +53,9 @@ const struct verb delete_verb = {
 	"It is refused while the volume has snapshots, while another machine has it attached,\n"
 	"or while the device is open here. A machine that has attached it and does not answer\n"
 	"is fenced first. A machine that is away frees its copy when it is back.\n"
+	"\n"
+	"With --detach, other machines may have it attached. The command is still refused if\n"
+	"one of them writes. A program that only reads there gets errors.\n"
 	"\n"
 	"Example: raftblk delete tank/db",
 };

@@ -89,8 +89,11 @@ int pooled_set_copies(struct pool *p, const struct pool_volume *v, u32 copies, c
 int pooled_move(struct pool *p, const struct pool_volume *v, u32 from, u32 to, bool dry_run);
 int pool_balance(struct pool *p, bool dry_run);
 
-/* volume_delete.c.  Check, then let the user confirm, then delete. */
-int pooled_check_deletion(const struct pool *p, const struct pool_volume *v, bool force);
+/*
+ * volume_delete.c.  Check, then let the user confirm, then delete.  @detach: other machines may
+ * have it attached
+ */
+int pooled_check_deletion(const struct pool *p, const struct pool_volume *v, bool detach);
 int pooled_delete(struct pool *p, struct pool_volume *v, bool force);
 /* Wait until the machines have freed a volume that is marked as deleted. */
 void pooled_await_freed(struct pool *p, const struct pool_volume *v);

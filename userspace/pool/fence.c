@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "../cluster/ask.h"
+#include "../lib/error.h"
 #include "../lib/file.h"
 #include "../lib/text.h"
 #include "fence.h"
+#include "orders.h"
+#include "store.h"
 
 int user_ids_find(struct nl *nl, const char *pool, const u8 *uuid, u32 user, struct user_ids *ids)
 {
@@ -68,6 +72,29 @@ int pool_unfence(struct pool *p, const struct pool_volume *v, const struct user_
 			err = ask_unfence(p, v, &(struct raftblk_change){ .to = f->ids.id[i],
 									  .fenced_at = f->at[i] });
 	return err;
+}
+
+static int check_may_lift(struct pool *p, void *order)
+{
+	return rollback_may_lift(p->catalog, order) ? EXIT_OK : EXIT_ERROR;
+}
+
+/*
+ * Another rollback may need the fence, but it claims the volume first.  So find the fence, then
+ * check the claim, and lift only what was found.
+ */
+void pool_lift_fence(struct pool *p, const struct pool_volume *v, u32 user, struct rollback *own)
+{
+	char id[16];
+	struct user_fences f;
+
+	/* "client web1" cannot be typed.  A client has the same id in the pool and in its volumes. */
+	snprintf(id, sizeof(id), "%u", user);
+	if (pool_find_fences(p, v, user, &f) ||
+	    (f.any && (store_change(p, check_may_lift, own) || pool_unfence(p, v, &f))))
+		fprintf(stderr, "%s may still be fenced. Unless another rollback runs, 'raftblk unfence %s/%s "
+			"%s' ends that.\n", pool_host(p, user), p->name, v->name,
+			raftblk_is_client(user) ? id : pool_host(p, user));
 }
 
 /*

@@ -32,6 +32,10 @@ int pool_find_fences(struct pool *p, const struct pool_volume *v, u32 user, stru
 /* Lift these fences, but none that was made since. */
 int pool_unfence(struct pool *p, const struct pool_volume *v, const struct user_fences *f);
 
+/* Undo the fence of a command that has failed.  @own names @v, and the command's claim if any. */
+struct rollback;
+void pool_lift_fence(struct pool *p, const struct pool_volume *v, u32 user, struct rollback *own);
+
 /* If @vol is a device without a copy whose machine is fenced, list that machine in its clients. */
 void pooled_observe_fence(struct nl *nl, struct nl_volume *vol);
 

@@ -71,30 +71,6 @@ static int fence_user(struct return_to *r, u32 i)
 		    "the snapshot's data", p->name, r->old.name, p->nl->error);
 }
 
-static int check_may_lift(struct pool *p, void *order)
-{
-	return rollback_may_lift(p->catalog, order) ? EXIT_OK : EXIT_ERROR;
-}
-
-/*
- * Undo a fence after this rollback has failed.  Another rollback may need the fence, but it claims
- * the volume first.  So find the fence, then check the claim, and lift only what was found.
- */
-static void lift_fence(struct return_to *r, u32 user)
-{
-	struct pool *p = r->p;
-	char id[16];
-	struct user_fences f;
-
-	/* "client web1" cannot be typed.  A client has the same id in the pool and in its volumes. */
-	snprintf(id, sizeof(id), "%u", user);
-	if (pool_find_fences(p, &r->old, user, &f) ||
-	    (f.any && (store_change(p, check_may_lift, &r->order) || pool_unfence(p, &r->old, &f))))
-		fprintf(stderr, "%s may still be fenced. Unless another rollback runs, 'raftblk unfence %s/%s "
-			"%s' ends that.\n", pool_host(p, user), p->name, r->old.name,
-			raftblk_is_client(user) ? id : pool_host(p, user));
-}
-
 static int refuse_changed(const struct return_to *r)
 {
 	return fail(REFUSED(IN_PROGRESS), "%s/%s was attached or changed just now, and is not rolled back; run this "
@@ -164,7 +140,7 @@ static int replace(struct return_to *r)
 		     "command again", r->p->name, r->old.name);
 	for (u32 i = 0; ret && !r->entered && i < r->old.nr_users; i++)
 		if (r->lifts[i])
-			lift_fence(r, r->old.user[i]);
+			pool_lift_fence(r->p, &r->old, r->old.user[i], &r->order);
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	return ret;
 }
