@@ -296,6 +296,12 @@ if mount -t tmpfs none /lib/modules && mount -t tmpfs none /var/lib; then
 	check "older kernels do not matter, nor headers alone" advises ""
 	kernel 6.12.48+deb13-amd64 now ""
 	check "a kernel of the next release" advises "Install linux-image-amd64 linux-headers-amd64,"
+	kernel 6.14.0-33-generic now ""
+	mkdir -p /etc/dpkg/origins && touch /etc/dpkg/origins/ubuntu
+	check "a kernel of Ubuntu" advises "Install linux-headers-6.14.0-33-generic,"
+	rm /etc/dpkg/origins/ubuntu
+	kernel 6.17.2-1-pve now ""
+	check "a kernel of Proxmox" advises "Install proxmox-headers-6.17.2-1-pve proxmox-default-headers,"
 	umount /lib/modules /var/lib
 else
 	skip "a kernel without headers" "nothing can be mounted there"

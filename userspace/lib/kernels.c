@@ -60,6 +60,21 @@ static const char *flavour(const char *release)
 	return p ? p + 1 : release;
 }
 
+/* Debian drops the headers of old kernels, so there the advice is a new kernel with its headers. */
+static void advise_headers(char *advice, const char *release)
+{
+	const char *kind = flavour(release);
+
+	if (!strcmp(kind, "pve"))
+		snprintf(advice, KERNELS_ADVICE, "Install proxmox-headers-%.100s proxmox-default-headers",
+			 release);
+	else if (!access("/etc/dpkg/origins/ubuntu", F_OK))
+		snprintf(advice, KERNELS_ADVICE, "Install linux-headers-%.100s", release);
+	else
+		snprintf(advice, KERNELS_ADVICE, "Install linux-image-%.100s linux-headers-%.100s",
+			 kind, kind);
+}
+
 bool kernels_lack_module(char *advice)
 {
 	char release[256];
@@ -74,9 +89,8 @@ bool kernels_lack_module(char *advice)
 		return false;
 	if (headers)
 		snprintf(advice, KERNELS_ADVICE, "Run 'dkms autoinstall -k %s'", release);
-	else	/* The headers may be those of a later kernel. */
-		snprintf(advice, KERNELS_ADVICE, "Install linux-image-%s linux-headers-%s",
-			 flavour(release), flavour(release));
+	else
+		advise_headers(advice, release);
 	text_add(advice, KERNELS_ADVICE, ", because Linux %.100s has no raftblk module. After the next boot, "
 		 "this machine would be without its volumes.", release);
 	return true;

@@ -454,7 +454,7 @@ int nl_open_any(struct nl *nl, bool quiet)
 			    "raftblk' as root");
 	return fail(EXIT_NO_MODULE, "the kernel module raftblk is not loaded, and 'modprobe raftblk' could not "
 		    "load it. 'dkms status raftblk' says whether it was built for this kernel; if not, "
-		    "install linux-headers-$(uname -r). 'Key was rejected' means Secure Boot: see "
+		    "install linux-headers-$(uname -r), or on Proxmox proxmox-headers-$(uname -r). 'Key was rejected' means Secure Boot: see "
 		    DOCUMENTS "/install.md");
 }
 
