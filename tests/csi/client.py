@@ -132,6 +132,18 @@ def refused(code, words, function, *args, **more):
         raise AssertionError(f'expected {code} with {words!r}, but the call has succeeded')
 
 
+def attempt(function, *args):
+    """Return False after a failure that a kubelet does not take for final."""
+    try:
+        function(*args)
+    except Failed as failure:
+        print(f'# {failure}', flush=True)
+        if failure.code not in ('UNAVAILABLE', 'ABORTED'):
+            raise
+        return False
+    return True
+
+
 def _listed(value):
     if isinstance(value, dict):
         return {key: _listed(one) for key, one in value.items()}

@@ -101,6 +101,32 @@ class Volumes(Case):
         refused('INVALID_ARGUMENT', 'slow or tank', self.volume)
         self.assertRegex(self.volume(pool='slow'), '^slow/')
 
+    def test_a_class_with_an_unknown_pool_learns_which_ones_are_up(self):
+        refused('UNAVAILABLE', 'no pool other is up', self.volume, pool='other')
+        refused('UNAVAILABLE', 'only tank', self.volume, pool='other')
+
+    def test_snapshots_are_listed(self):
+        def listed(**request):
+            said = self.csi('ListSnapshots', **request)
+            return [one['snapshot'] for one in said.get('entries', [])], said.get('next_token')
+        one, other = self.volume('a', 1, RAW), self.volume('b', 1, RAW)
+        taken = [self.csi.snapshot(*pair) for pair in (('x', one), ('y', one), ('z', other))]
+        self.assertEqual(listed(), (taken, None))
+        self.assertEqual(listed(source_volume_id=one), (taken[:2], None))
+        self.assertEqual(listed(snapshot_id=taken[1]['snapshot_id']), ([taken[1]], None))
+        first, token = listed(max_entries=2)
+        self.assertEqual(listed(max_entries=2, starting_token=token), (taken[2:], None))
+        self.assertEqual(first, taken[:2])
+        for request in ({'snapshot_id': 'tank/nothing@never'}, {'snapshot_id': '--help'},
+                        {'snapshot_id': '@'}, {'source_volume_id': 'none'},
+                        {'snapshot_id': taken[0]['snapshot_id'], 'source_volume_id': other}):
+            self.assertEqual(listed(**request), ([], None))
+        refused('ABORTED', 'no token', listed, starting_token='7')
+        refused('INVALID_ARGUMENT', 'negative', listed, max_entries=-1)
+        with self.machine.changed() as state:
+            state['snapshots'][taken[2]['snapshot_id']]['state'] = 'lost'
+        self.assertNotIn('ready_to_use', listed(source_volume_id=other)[0][0])
+
     def test_a_volume_that_is_being_made_is_not_reported(self):
         volume = self.volume()
         with self.machine.changed() as state:

@@ -2,9 +2,10 @@
 """The calls of a kubelet."""
 
 import os
+import subprocess
 
-from bench import Case
-from client import MIB, RAW, SHARED, mounted, refused
+from bench import Case, wait
+from client import MIB, RAW, SHARED, attempt, mounted, refused
 
 
 class Node(Case):
@@ -124,6 +125,63 @@ class Node(Case):
             self.assertEqual((len(self.machine.mounts()), self.attached(volume)), (2, True))
             self.csi.unpublish(volume, f'{self.target}2')
             self.assertEqual((self.machine.mounts(), self.attached(volume)), ({}, False))
+
+    def test_the_staging_directory_is_made_again_so_that_other_namespaces_lose_it(self):
+        volume = self.volume()
+        for leave, path in (self.csi.unstage, self.staging), (self.csi.unpublish, self.target):
+            self.csi.stage(volume, self.staging)
+            if path == self.target:
+                self.csi.publish(volume, self.staging, path)
+            old = os.open(self.staging, os.O_RDONLY)
+            self.addCleanup(os.close, old)
+            leave(volume, path)
+            self.assertEqual((os.fstat(old).st_nlink, os.listdir(self.staging)), (0, []))
+
+    def test_a_staging_directory_with_files_stays(self):
+        os.mkdir(f'{self.staging}/kept')
+        self.csi.unstage(self.volume(), self.staging)
+        self.assertEqual(os.listdir(self.staging), ['kept'])
+
+    def test_a_pod_goes_although_the_detach_fails(self):
+        volume = self.volume()
+        self.csi.publish(volume, self.staging, self.target)
+        with self.machine.changed() as state:
+            state['fails'] = ['detach']
+        self.csi.unpublish(volume, self.target)
+        self.assertEqual((self.machine.mounts(), self.attached(volume)), ({}, True))
+        refused('FAILED_PRECONDITION', 'is open', self.csi.unstage, volume, self.staging)
+
+    def test_a_pod_goes_although_the_detach_waits(self):
+        volume, gate = self.volume(), f'{self.machine.home}/gate'
+        with self.machine.changed() as state:
+            state['volumes'][volume]['attached'] = True
+        os.mkfifo(gate)
+        self.csi.unpublish(volume, self.target)
+        wait(lambda: not os.path.exists(gate))
+        self.assertTrue(self.attached(volume))
+        with open(f'{self.machine.home}/waits', 'wb'):
+            pass
+        wait(lambda: attempt(self.csi.unstage, volume, self.staging))
+        self.assertFalse(self.attached(volume))
+
+    def debugfs(self, volume, request):
+        return subprocess.run(['/sbin/debugfs', '-w', '-R', request, self.machine.file_of(volume)],
+                              check=True, capture_output=True, text=True).stdout
+
+    def test_the_mark_of_an_error_is_cleared_before_a_mount_for_writing(self):
+        volume = self.volume()
+        self.debugfs(volume, 'ssv state 3')
+        for options, is_marked in (['noexec,ro'], True), ([], False):
+            self.csi.stage(volume, self.staging, mounted('', *options))
+            self.assertEqual('with errors' in self.debugfs(volume, 'stats'), is_marked)
+            self.csi.unstage(volume, self.staging)
+
+    def test_damage_that_needs_a_person_is_not_mounted(self):
+        volume = self.volume()
+        for request in 'clri <2>', 'ssv state 3':
+            self.debugfs(volume, request)
+        refused('FAILED_PRECONDITION', 'run e2fsck', self.csi.stage, volume, self.staging)
+        self.assertEqual((self.machine.mounts(), self.attached(volume)), ({}, False))
 
     def test_growth_and_usage(self):
         def grow(volume, size):

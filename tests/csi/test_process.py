@@ -19,7 +19,7 @@ class Sockets(Case):
         self.assertEqual(self.csi('GetPluginInfo')['name'], 'raftblk')
         self.assertEqual(self.csi('NodeGetInfo'), {'node_id': os.uname().nodename})
         self.assertEqual([len(self.csi(f'{part}Capabilities')['capabilities'])
-                          for part in ('GetPlugin', 'ControllerGet', 'NodeGet')], [2, 4, 3])
+                          for part in ('GetPlugin', 'ControllerGet', 'NodeGet')], [2, 5, 3])
         self.csi('NotifyRegistrationStatus', error='a reason')
         self.assertIn('refused the driver: a reason', self.machine.log())
 

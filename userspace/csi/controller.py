@@ -26,6 +26,26 @@ def lack_of(which: VolumeId, use: Use) -> str:
     return f'{which} is not shared' if use.shared and not shared else ''
 
 
+def describe(snapshot: tool.Snapshot) -> csi.Snapshot:
+    return csi.Snapshot(
+        snapshot_id=str(snapshot.id), source_volume_id=str(snapshot.id.volume),
+        size_bytes=snapshot.size, creation_time=Timestamp(seconds=snapshot.time),
+        ready_to_use=snapshot.state == 'ok')
+
+
+def matching_snapshots(request: csi.ListSnapshotsRequest) -> list[tool.Snapshot]:
+    """In the order of their ids.  An id that is not ours matches nothing."""
+    volume = request.source_volume_id or request.snapshot_id.partition('@')[0]
+    if not volume:
+        pools = tool.pools()
+    else:
+        pools = [which.pool] if (which := names.parse_volume(volume)) else []
+    return sorted((one for pool in pools for one in tool.snapshots(pool).values()
+                   if request.snapshot_id in ('', str(one.id))
+                   and request.source_volume_id in ('', str(one.id.volume))),
+                  key=lambda one: str(one.id))
+
+
 class Controller:
     def ControllerGetCapabilities(self, request: csi.ControllerGetCapabilitiesRequest
                                   ) -> csi.ControllerGetCapabilitiesResponse:
@@ -33,7 +53,7 @@ class Controller:
         return csi.ControllerGetCapabilitiesResponse(capabilities=[
             csi.ControllerServiceCapability(rpc=rpc(type=one))
             for one in (rpc.CREATE_DELETE_VOLUME, rpc.CREATE_DELETE_SNAPSHOT, rpc.CLONE_VOLUME,
-                        rpc.EXPAND_VOLUME)])
+                        rpc.EXPAND_VOLUME, rpc.LIST_SNAPSHOTS)])
 
     def CreateVolume(self, request: csi.CreateVolumeRequest) -> csi.CreateVolumeResponse:
         wanted = order.read(request)
@@ -90,9 +110,19 @@ class Controller:
             elif which not in same:
                 raise Refusal(Code.ALREADY_EXISTS, f'{same[0]} was taken for this name')
             taken = tool.snapshot(which)
-        return csi.CreateSnapshotResponse(snapshot=csi.Snapshot(
-            snapshot_id=str(which), source_volume_id=str(which.volume), size_bytes=taken.size,
-            creation_time=Timestamp(seconds=taken.time), ready_to_use=True))
+        return csi.CreateSnapshotResponse(snapshot=describe(taken))
+
+    def ListSnapshots(self, request: csi.ListSnapshotsRequest) -> csi.ListSnapshotsResponse:
+        """A token is the id at which the list goes on."""
+        if request.max_entries < 0:
+            raise invalid('max_entries is negative')
+        if request.starting_token and not names.parse_snapshot(request.starting_token):
+            raise Refusal(Code.ABORTED, f'{request.starting_token!r} is no token of this driver')
+        rest = [one for one in matching_snapshots(request) if str(one.id) >= request.starting_token]
+        count = request.max_entries or len(rest)
+        answer = csi.ListSnapshotsResponse
+        return answer(entries=[answer.Entry(snapshot=describe(one)) for one in rest[:count]],
+                      next_token=str(rest[count].id) if rest[count:] else '')
 
     def DeleteSnapshot(self, request: csi.DeleteSnapshotRequest) -> csi.DeleteSnapshotResponse:
         which = names.parse_snapshot(wishes.given(request.snapshot_id, 'snapshot_id'))

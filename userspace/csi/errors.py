@@ -10,7 +10,8 @@ class Code(enum.Enum):
     """The codes of gRPC that the driver uses.
 
     After ABORTED and UNAVAILABLE, Kubernetes assumes that the call has done a part of its work, and
-    finishes or undoes that later.  After any other code, it assumes that nothing is left.
+    finishes or undoes that later.  After any other code, the provisioner and the kubelet assume
+    that nothing is left.  The snapshotter and the resizer also try again after RESOURCE_EXHAUSTED.
     """
 
     INVALID_ARGUMENT = 3

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""The filesystem on a device: which one it is, making it, and growing it."""
+"""The filesystem on a device: which one it is, making it, checking it, and growing it."""
 
 import contextlib
 import errno
@@ -15,6 +15,7 @@ from tool import Device
 
 BLOCK = 4096
 UNMADE, OTHER = 'unmade', 'other'
+E2FSCK_REPAIRED, E2FSCK_DAMAGED = range(1, 4), range(4, 8)      # exit codes
 
 # A new volume has nothing to discard.  It may grow, so a small one gets the layout of a large one.
 MKFS = {'ext4': ('mkfs.ext4', '-q', '-T', 'default', '-m', '0', '-E', 'nodiscard'),
@@ -76,6 +77,33 @@ def make_once(device: Device, kind: str) -> None:
         if find(device, writer) == UNMADE:
             logging.info('making %s on %s, whose first block shows no data', kind, device.id)
             programs.run(*MKFS[kind], device.path, keep=(writer,))
+
+
+def is_mounted(device: Device) -> bool:
+    """In any mount namespace"""
+    try:
+        os.close(os.open(device.path, os.O_RDONLY | os.O_EXCL))
+    except OSError as error:
+        if error.errno == errno.EBUSY:
+            return True
+        raise _unreachable(device, error) from error
+    return False
+
+
+def check_ext4(device: Device, writer: int) -> None:
+    """Repair what needs no decision.  Otherwise ext4 keeps an error's mark, and never grows."""
+    if is_mounted(device):
+        return
+    try:
+        programs.run('e2fsck', '-p', device.path, keep=(writer,))
+    except programs.Failure as failure:
+        if failure.exit_code in E2FSCK_REPAIRED:
+            logging.warning('e2fsck has repaired the filesystem of %s', device.id)
+        elif failure.exit_code in E2FSCK_DAMAGED:
+            raise Refusal(Code.FAILED_PRECONDITION, f'the filesystem of {device.id} is damaged. '
+                          'Take a snapshot, attach the volume, and run e2fsck on it') from failure
+        else:
+            raise
 
 
 def grow(mount: Mount) -> None:

@@ -95,3 +95,19 @@ def remove(path: str) -> None:
             os.rmdir(path)
         elif stat.S_ISREG(found.st_mode) and not found.st_size:
             os.unlink(path)
+
+
+def unstage(path: str) -> None:
+    """Unmount in all mount namespaces, and keep a directory for the kubelet.
+
+    A pod that sees the host's files may have a private copy of each mount.  Linux drops such copies
+    only when their mount point is removed.
+    """
+    real = os.path.realpath(path)
+    unmount(real)
+    if not os.path.isdir(real):
+        remove(real)
+    elif not os.listdir(real):
+        mode = stat.S_IMODE(os.stat(real).st_mode)
+        os.rmdir(real)
+        os.mkdir(real, mode)

@@ -3,6 +3,7 @@
 
 import logging
 import os
+import threading
 
 import csi_pb2 as csi
 import filesystem
@@ -19,6 +20,7 @@ from wishes import Use
 
 RAW_STAGE = 'raftblk-device'        # a raw volume is staged as a file with this name
 KUBELET_STAGE = 'globalmount'       # how a kubelet calls the staging path of a filesystem
+UNSTAGE_WAIT_SECONDS = 20
 
 
 def node_in(staging: str) -> str:
@@ -41,6 +43,8 @@ def mount_filesystem(device: Device, writer: int, staging: str, use: Use) -> Non
                       'have made it by hand, run mkfs on it. Otherwise it is raw, or damaged')
     if use.filesystem not in ('', kind):
         raise Refusal(Code.FAILED_PRECONDITION, f'{device.id} has {kind}, not {use.filesystem}')
+    if kind == 'ext4' and 'ro' not in ','.join(use.options).split(','):
+        filesystem.check_ext4(device, writer)
     mounts.mount(device.path, staging, kind, use.options)
 
 
@@ -62,7 +66,7 @@ def stage(which: VolumeId, staging: str, use: Use) -> Mount:
         raise Refusal(Code.ALREADY_EXISTS, f'{path} has {found.filesystem} of {found.device}')
     if found and mounts.is_of(found, device) and not device.fenced:
         return found
-    mounts.unmount(path)        # it has lost the volume, and gives only errors
+    mounts.unstage(path)        # it has lost the volume, and gives only errors
     # With the right to write, even a read-only mount keeps other writers away.
     with filesystem.opened(device, os.O_RDWR) as writer:
         if use.raw:
@@ -91,12 +95,17 @@ def unstage_after_last_pod(which: VolumeId) -> None:
 
     If a pod comes instead, NodePublishVolume stages it again.
     """
-    device = tool.device(which)
-    left = mounts.of(device)
-    if device and all(os.path.basename(one.target) in (RAW_STAGE, KUBELET_STAGE) for one in left):
-        for one in left:
-            mounts.unmount(one.target)
-        tool.undo('detach', which)
+    try:
+        with turn(which):
+            device = tool.device(which)
+            left = mounts.of(device)
+            if device and all(os.path.basename(one.target) in (RAW_STAGE, KUBELET_STAGE)
+                              for one in left):
+                for one in left:
+                    mounts.unstage(one.target)
+                tool.undo('detach', which)
+    except (Refusal, OSError) as error:
+        logging.warning('%s stays until it is unstaged: %s', which, error)
 
 
 def mounted(which: VolumeId, path: str) -> tuple[Device, Mount]:
@@ -137,7 +146,7 @@ class Node:
         which = names.parse_volume(wishes.given(request.volume_id, 'volume_id'))
         if which:
             with turn(which):
-                mounts.unmount(staging)
+                mounts.unstage(staging)
                 mounts.remove(node_in(staging))
                 mounts.detach_if_unused(which)
         return csi.NodeUnstageVolumeResponse()
@@ -161,8 +170,11 @@ class Node:
         target = wishes.path(request.target_path, 'target_path')
         with turn(wishes.given(request.volume_id, 'volume_id')):
             mounts.remove(target)
-            if which := names.parse_volume(request.volume_id):
-                unstage_after_last_pod(which)
+        # The pod may go now, even if a rebuild keeps the pool's lock for minutes.
+        if which := names.parse_volume(request.volume_id):
+            rest = threading.Thread(target=unstage_after_last_pod, args=(which,), daemon=True)
+            rest.start()
+            rest.join(UNSTAGE_WAIT_SECONDS)
         return csi.NodeUnpublishVolumeResponse()
 
     def NodeExpandVolume(

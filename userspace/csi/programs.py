@@ -10,9 +10,10 @@ from errors import Code, Refusal
 class Failure(Refusal):
     """A program has ended with an error.  lines: its standard error"""
 
-    def __init__(self, lines: list[str], otherwise: str) -> None:
+    def __init__(self, lines: list[str], otherwise: str, exit_code: int = 1) -> None:
         super().__init__(Code.UNAVAILABLE, ' '.join(' '.join(lines).split()) or otherwise)
         self.lines = lines
+        self.exit_code = exit_code
 
 
 def run(*words: str, keep: tuple[int, ...] = ()) -> str:
@@ -24,5 +25,5 @@ def run(*words: str, keep: tuple[int, ...] = ()) -> str:
         raise Refusal(Code.UNAVAILABLE, f'{words[0]} is not installed on this machine') from error
     if done.returncode:
         raise Failure(done.stderr.decode(errors='replace').rstrip().split('\n'),
-                      f'{words[0]} has ended with {done.returncode}')
+                      f'{words[0]} has ended with {done.returncode}', done.returncode)
     return os.fsdecode(done.stdout)

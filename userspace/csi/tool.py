@@ -45,6 +45,18 @@ def pools() -> list[str]:
     return found
 
 
+def _ask_pool(pool: str, *words: str) -> Any:
+    """The tool cannot know that a name which is not up was meant for a pool."""
+    try:
+        return json.loads(run(*words, pool))
+    except Refusal as refusal:
+        up = pools()
+        if pool in up:
+            raise
+        raise Refusal(refusal.code, f'no pool {pool} is up on {os.uname().nodename}, only '
+                                    f'{" and ".join(up)}') from refusal
+
+
 @dataclass(frozen=True)
 class Volume:
     """As the pool lists it.  It is ready when it can be attached."""
@@ -59,7 +71,7 @@ class Volume:
 
 def volumes(pool: str) -> dict[VolumeId, Volume]:
     """All but those that are deleted.  If that is not known, this fails."""
-    root = _status(pool)[0]
+    root = _ask_pool(pool, 'status')['volumes'][0]
     if 'catalog' not in root:
         why = root['why'] if root.get('is_pool') else 'it is no pool'
         raise Refusal(Code.UNAVAILABLE,
@@ -94,7 +106,7 @@ class Snapshot:
 def snapshots(pool: str) -> dict[SnapshotId, Snapshot]:
     listed = [Snapshot(SnapshotId(VolumeId(pool, one['volume']), one['name']), one['state'],
                        one['size'], one['time'])
-              for one in json.loads(run('snapshot', 'list', pool))]
+              for one in _ask_pool(pool, 'snapshot', 'list')]
     return {one.id: one for one in listed}
 
 

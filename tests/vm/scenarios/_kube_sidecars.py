@@ -28,8 +28,8 @@ def define_snapshots(plane):
 
 
 def size_of(quantity):
-    number, unit = re.fullmatch(r'(\d+)(Ki|Mi|Gi)?', quantity).groups()
-    return int(number) << {None: 0, 'Ki': 10, 'Mi': 20, 'Gi': 30}[unit]
+    number, prefix, binary = re.fullmatch(r'(\d+)(?:([kKMG])(i)?)?', quantity).groups()
+    return int(number) * (1024 if binary else 1000) ** ' KMG'.index((prefix or ' ').upper())
 
 
 def capability(spec, filesystem):
@@ -45,6 +45,7 @@ class Sidecars:
         self.token = plane.call('api/v1/namespaces/raftblk/serviceaccounts/sidecars/token',
                                 {'spec': {'expirationSeconds': 86400}})['status']['token']
         self.snapshots = {}     # name: id
+        self.refused = {}       # name of a claim: why the driver is not asked
 
     def call(self, *args):
         return self.plane.call(*args, token=self.token)
@@ -70,16 +71,29 @@ class Sidecars:
                     raise
                 self.plane.lab.say(f'{task.__name__} has to wait: {failure}')
 
+    def find_source(self, source, volume_of):
+        """Return its id and its size.  The real provisioner refuses a smaller claim."""
+        if source['kind'] == 'VolumeSnapshot':
+            listed, = self.csi('ListSnapshots',
+                               snapshot_id=self.snapshots[source['name']])['entries']
+            assert listed['snapshot']['ready_to_use']
+            return listed['snapshot']['snapshot_id'], listed['snapshot']['size_bytes']
+        spec = volume_of[source['name']]['spec']
+        return spec['csi']['volumeHandle'], size_of(spec['capacity']['storage'])
+
     def provision(self, claim, volume_of):
         meta, spec = claim['metadata'], claim['spec']
         kind = self.call(f'apis/storage.k8s.io/v1/storageclasses/{spec["storageClassName"]}')
         filesystem = kind['parameters'].pop('csi.storage.k8s.io/fstype', '')
         name, source = f'pvc-{meta["uid"]}', spec.get('dataSource')
+        size = size_of(spec['resources']['requests']['storage'])
         if source:
-            source = (self.snapshots[source['name']] if source['kind'] == 'VolumeSnapshot' else
-                      volume_of[source['name']]['spec']['csi']['volumeHandle'])
-        made = self.csi.create(name, size_of(spec['resources']['requests']['storage']),
-                               capability(spec, filesystem), source, **kind['parameters'])
+            source, least = self.find_source(source, volume_of)
+            if size < least:
+                self.refused[meta['name']] = f'{size} is less than the size {least} of {source}'
+                return
+        made = self.csi.create(name, size, capability(spec, filesystem), source,
+                               **kind['parameters'])
         self.call(VOLUMES, {
             'metadata': {'name': name,
                          'annotations': {'pv.kubernetes.io/provisioned-by': kind['provisioner']}},

@@ -8,7 +8,7 @@ from rblab.lab import Together
 import _csi
 import _pool
 from _common import expect
-from client import MIB, RAW, SHARED, Failed, mounted, our_files, refused
+from client import MIB, RAW, SHARED, attempt, mounted, our_files, refused
 
 LAB = {'nodes': 4, 'disk': '1G', 'extra_disks': {'debian': 'system'}, 'slow': 2}
 TIMEOUT = 1200
@@ -106,18 +106,6 @@ def forced_down(lab, member, volume):
     member.leave(volume, 'files')
 
 
-def attempt(function, *args):
-    """A kubelet repeats these, too."""
-    try:
-        function(*args)
-    except Failed as failure:
-        print(f'# {failure}', flush=True)
-        if failure.code != 'UNAVAILABLE':
-            raise
-        return False
-    return True
-
-
 def without_majority(lab, member, volume):
     lab.say('the volume has no majority')
     member.node.raftblk('attach', volume)
@@ -131,6 +119,36 @@ def without_majority(lab, member, volume):
     expect('the file', member.run('cat /pod/files/a').out, 'first\nsecond\n')
     member.leave(volume, 'files')
     _pool.await_whole(lab, member.node, 1)
+
+
+def other_namespace(lab, member, client):
+    lab.say('a volume leaves although another mount namespace has a copy of its mounts')
+    for word, how in ('copied', mounted()), ('raw', RAW):
+        volume = member.csi.create(word, 16 * MIB, how, copies='1')['volume_id']
+        member.use(volume, word, how)
+        pod = member.node.spawn('exec unshare -m sh -c "echo here; exec sleep 9999"')
+        expect('the namespace', pod.read(600), b'here\n')
+        member.leave(volume, word)
+        expect('its copies of the mounts', member.run(
+            f'grep -l /staged/{word} /proc/[0-9]*/mountinfo', check=False).out, '')
+        client.use(volume, word, how)
+        client.leave(volume, word)
+        pod.kill()
+        delete(member, volume)
+
+
+def grows_after_error(lab, member):
+    lab.say('ext4 grows although it has recorded an error')
+    lab.allow(r'^EXT4-fs error .* trigger_test_error')
+    volume = member.csi.create('marked', copies='1')['volume_id']
+    member.use(volume, 'marked')
+    member.run('echo test >$(echo /sys/fs/ext4/raftblk*/trigger_fs_error); sync')
+    member.leave(volume, 'marked')
+    member.csi.expand(volume, 64 * MIB)
+    member.use(volume, 'marked')
+    expect('it has grown', member.room(volume, 'marked') > 32 * MIB)
+    member.leave(volume, 'marked')
+    delete(member, volume)
 
 
 def grow_and_clone(lab, member, kind, size):
@@ -195,6 +213,8 @@ def run(lab):
     forced_down(lab, member, volume)
     without_majority(lab, member, volume)
     delete(member, volume)
+    other_namespace(lab, member, client)
+    grows_after_error(lab, member)
     grow_and_clone(lab, member, 'ext4', 16 * MIB)
     if not lab.kernel.debug:        # that has no XFS
         grow_and_clone(lab, member, 'xfs', 300 * MIB)

@@ -71,8 +71,11 @@ def copies(cluster, node, last):
         'spec': {'volumeSnapshotClassName': 'raftblk',
                  'source': {'persistentVolumeClaimName': DATA}}})
     cluster.wait(lambda: cluster.sidecars.snapshots, 'the snapshot')
-    for one in (claim('restored', '128Mi', dataSource={'apiGroup': 'snapshot.storage.k8s.io',
-                                                       'kind': 'VolumeSnapshot', 'name': 'monday'}),
+    monday = {'apiGroup': 'snapshot.storage.k8s.io', 'kind': 'VolumeSnapshot', 'name': 'monday'}
+    cluster.call(CLAIMS, claim('small', '134M', dataSource=monday))
+    cluster.wait(lambda: 'small' in cluster.sidecars.refused, 'the refusal of a smaller claim')
+    cluster.call(f'{CLAIMS}/small', None, 'DELETE')
+    for one in (claim('restored', '128Mi', dataSource=monday),
                 claim('cloned', '128Mi',
                       dataSource={'kind': 'PersistentVolumeClaim', 'name': DATA}),
                 claim('xfs', '300Mi', 'raftblk-xfs')):
@@ -102,6 +105,18 @@ def raw_for_many(cluster):
 def delete(cluster, command, left):
     cluster.kubectl(f'kubectl delete --wait=false {command}')
     cluster.wait(lambda: len(cluster.call(VOLUMES)['items']) == left, 'the volumes to go')
+
+
+def reboot(cluster, node, last):
+    cluster.say(f'{node.name} reboots without a drain, and comes back with its pod')
+    confirmed = last()
+    node.reboot(timeout=300)
+    _kube_node.start(node, cluster.plane)
+    cluster.wait(lambda: not node.run('test -s /run/told/writer', check=False).rc, 'the pod')
+    last = cluster.watch_writer(node)
+    expect('the confirmed records are there', len(cluster.records(node)) > confirmed)
+    _pool.await_whole(cluster.lab, node, 1)
+    return last
 
 
 def power_cut(cluster, node, last):
@@ -146,6 +161,7 @@ def run(lab):
         raw_for_many(cluster)
         delete(cluster, 'pod/reader pod/raw-n1 pod/raw-n2 pvc/restored pvc/cloned pvc/xfs pvc/raw',
                1)
+        last = reboot(cluster, node, last)
         last = power_cut(cluster, node, last)
         cut(cluster, cluster.other(node), last)
         delete(cluster, f'statefulset/writer pvc/{DATA} volumesnapshot/monday', 0)
