@@ -16,8 +16,8 @@
 #   backup   snapshots of a copy, and chains of qcow2 files
 #   pool     pools: the catalog, thin volumes, and what tend decides and does
 #   cmd      the command line: each verb with its options and its help
-# dist has the other files that are installed, gen the generators, and csi the driver for Kubernetes.
-# preload has a library that the tool contains, and loads into LVM.
+# dist has the other files that are installed, gen the generators, csi the driver for Kubernetes,
+# and proxmox the plugin for Proxmox VE.  preload has a library that the tool contains, and loads into LVM.
 FOLDERS := port lib module disk service lvm view cluster shard backup pool cmd
 
 O ?= $(abspath ../build)
@@ -25,6 +25,7 @@ OUT := $(O)/userspace
 PREFIX ?= /usr/local
 DESTDIR ?=
 SBINDIR ?= $(PREFIX)/sbin
+LIBEXECDIR ?= $(PREFIX)/libexec/raftblk
 MANDIR ?= $(PREFIX)/share/man
 COMPDIR ?= $(PREFIX)/share/bash-completion/completions
 # udev and systemd look in fixed places only.
@@ -95,6 +96,7 @@ install: all
 	install -D -m 755 dist/raftblk.ocf $(DESTDIR)$(OCFDIR)/volume
 	install -D -m 755 dist/fence_raftblk $(DESTDIR)$(FENCEDIR)/fence_raftblk
 	install -D -m 644 dist/fence_raftblk.8 $(DESTDIR)$(MANDIR)/man8/fence_raftblk.8
+	install -D -m 755 dist/nvme-export $(DESTDIR)$(LIBEXECDIR)/nvme-export
 	install -D -m 644 dist/80raftblk $(DESTDIR)$(APTDIR)/80raftblk
 	install -d $(DESTDIR)$(UDEVDIR) $(DESTDIR)$(UNITDIR) $(DESTDIR)$(GENDIR)
 	sed 's|@SBINDIR@|$(SBINDIR)|g; s|@UNITDIR@|$(UNITDIR)|g' dist/systemd/raftblk-generator.in \
@@ -102,7 +104,8 @@ install: all
 	chmod 755 $(DESTDIR)$(GENDIR)/raftblk-generator
 	sed 's|@SBINDIR@|$(SBINDIR)|g' dist/60-raftblk.rules.in > $(DESTDIR)$(UDEVDIR)/60-raftblk.rules
 	for unit in dist/systemd/*.service.in; do \
-		sed 's|@SBINDIR@|$(SBINDIR)|g' $$unit > $(DESTDIR)$(UNITDIR)/$$(basename $$unit .in); \
+		sed 's|@SBINDIR@|$(SBINDIR)|g; s|@LIBEXECDIR@|$(LIBEXECDIR)|g' $$unit \
+			> $(DESTDIR)$(UNITDIR)/$$(basename $$unit .in); \
 	done
 	install -m 644 dist/systemd/*.timer $(DESTDIR)$(UNITDIR)
 
