@@ -16,7 +16,7 @@ JOBS ?= $(shell nproc)
 SUBMAKE = $(MAKE) --no-print-directory
 
 .PHONY: all deps build-deps check-deps test-deps module module-debug module-newer tool demo demo-shared demo-shards check \
-	demo-pool demo-kubernetes deb-csi test test-all test-unit test-trace test-sim test-planted test-tool test-kselftest test-vm \
+	demo-pool demo-kubernetes demo-proxmox deb-csi deb-proxmox test test-all test-unit test-trace test-sim test-planted test-tool test-kselftest test-vm \
 	test-debug lint lab lab-shell lab-down bench bench-takeover bench-shards profile bench-insn deb install \
 	bench-speed bench-cost bench-pool install-files compile_commands.json tags clean help module-only
 .DEFAULT_GOAL := all
@@ -82,6 +82,9 @@ demo-pool: deps all		## four machines with several volumes; one dies, and its co
 demo-kubernetes: deps all	## a pod's node dies, and the pod finds its data on another; needs micromamba
 	@tests/vm/demo-kubernetes
 
+demo-proxmox: deps all		## a guest migrates through the plugin for Proxmox, and survives the loss of its node
+	@tests/vm/demo-proxmox
+
 demo-shards: deps all		## five machines share one volume's shards; one is lost and replaced
 	@tests/vm/demo-shards
 
@@ -119,7 +122,7 @@ test-vm: deps all		## clusters of VMs; ONLY=name
 test-debug: deps all module-debug	## the same on a KASAN + lockdep + kmemleak kernel; ONLY=name
 	@ONLY="$(ONLY)" tests/vm/run --debug
 
-lint: deps			## checkpatch, sparse, W=1, shellcheck, flake8, mypy
+lint: deps			## checkpatch, sparse, W=1, shellcheck, perlcritic, flake8, mypy
 	@tests/lint/run
 
 lab: deps all			## three VMs to play with
@@ -186,7 +189,10 @@ deb:				## Debian packages in build/deb
 
 deb-csi:			## those, and the driver for Kubernetes
 	@tests/deps.sh csi
-	+@DEB_BUILD_PROFILES=pkg.raftblk.csi $(SUBMAKE) deb
+	+@DEB_BUILD_PROFILES="$$DEB_BUILD_PROFILES pkg.raftblk.csi" $(SUBMAKE) deb
+
+deb-proxmox:			## those of 'make deb', and the plugin for Proxmox VE
+	+@DEB_BUILD_PROFILES="$$DEB_BUILD_PROFILES pkg.raftblk.proxmox" $(SUBMAKE) deb
 
 # bear watches a build from nothing.  The module is compiled in a copy, so its paths are put back.
 WATCHED = $(BUILD)/compile_commands

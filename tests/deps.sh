@@ -24,7 +24,7 @@ test='qemu-system-x86 busybox-static nbdkit nbdkit-plugin-dev
 debug='linux-source-6.1 flex bison bc libelf-dev libssl-dev ccache rsync
 	xz-utils gcc make patch'
 lint='rsync sparse shellcheck linux-source-6.1 clang libclang-rt-14-dev flake8 mypy
-	mypy-protobuf'
+	mypy-protobuf libperl-critic-perl'
 cross='gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm'
 edit='bear universal-ctags'
 

@@ -86,6 +86,7 @@ GUARDS = [
     Step('behaviour', 'tests/release/behaviour/run', 62),
     Step('interface', 'tests/release/interface/run', 6),
     Step('csi-released', 'tests/release/csi', 36),
+    Step('proxmox', 'tests/proxmox/run', 15),
     Step('bench-figures', 'tests/bench/selftest', 1),
     sim('planted', 'planted', 143),
     make('unit-planted', 'unit', 'planted', 20, 'unit'),

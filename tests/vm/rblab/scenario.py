@@ -77,7 +77,8 @@ class Scenario:
         spec = importlib.util.spec_from_file_location(self.name, self.path)
         module = importlib.util.module_from_spec(spec)
         spec.loader.exec_module(module)
-        options = dict(self.settings['LAB'], debug=debug, kernel=kernel, suite=suite,
+        options = dict(self.settings['LAB'], debug=debug, kernel=kernel,
+                       suite=suite or self.settings['LAB'].get('suite'),
                        short=short, lifetime=self.timeout(debug) + 120)
         try:
             with Lab(self.lab_name(debug, kernel, suite), **options) as lab:

@@ -87,11 +87,16 @@ def only_command(heading):
     return command
 
 
-def install(lab, hosts):
+def build_image(lab):
     image = f'{lab.state}/guest.raw'
     subprocess.run(['gcc', '-m32', '-nostdlib', '-static', '-o', image,
                     '-Wl,-Ttext=0x7c00,--oformat=binary,--build-id=none',
                     f'{paths.VM}/guest/counter.S'], check=True)
+    return image
+
+
+def install(lab, hosts):
+    image = build_image(lab)
     key = hosts[0].run('ssh-keygen -q -t ed25519 -N "" -f /run/key && cat /run/key').out
     for node in hosts:
         node.run(INSTALL + BOOT, input=key, timeout=120)
@@ -123,12 +128,20 @@ class Guest:
             self.lab.say(host.run(WHY_SILENT, timeout=60, check=False).out)
             raise
 
-    def check(self, node):
+    def forget(self):
+        """After a rollback, the guest confirms some sectors again."""
+        consoles, self.consoles = self.consoles, []
+        for node, console in consoles:
+            if not console.ended():
+                console.kill()
+                self.listen(node)
+
+    def check(self, node, volume=VOLUME):
         """A sector that is confirmed twice was missing when the guest booted."""
         numbers = self.confirmed()
         expect('sectors that were confirmed twice', len(numbers) - len(set(numbers)), 0)
         last = max(numbers)
-        disk = node.run(f'dd if=/dev/raftblk/{VOLUME} iflag=direct bs=1M '
+        disk = node.run(f'dd if=/dev/raftblk/{volume} iflag=direct bs=1M '
                         f'count={last // 2048 + 1}').raw
         expect('confirmed sectors that are missing',
                [n for n in range(1, last + 1)

@@ -1,0 +1,286 @@
+# SPDX-License-Identifier: GPL-2.0
+"""The real plugin under perl -T, with stand-ins for Proxmox and for the tool."""
+
+import contextlib
+import json
+import os
+import subprocess
+import tempfile
+import unittest
+
+from storage import DAEMON, HERE, ID, Storage, dies, install
+
+MIB = 1 << 20
+DISK = 'vm-100-disk-0'
+
+
+def machine(number, size=100 * MIB, used=0, **more):
+    return {'id': number, 'size': size, 'used_percent': used, 'away': False, 'drained': False,
+            **more}
+
+
+class Plugin(unittest.TestCase):
+    """Each case begins with one disk."""
+
+    def setUp(self):
+        self.home = self.enterContext(tempfile.TemporaryDirectory())
+        install(self.home)
+        os.symlink(f'{HERE}/fake', f'{self.home}/raftblk')
+        self.store({'volumes': {}, 'devices': {}, 'machines': [*map(machine, (1, 2, 3))],
+                    'others': [], 'majority': True, 'damaged': 0, 'reach': 3, 'fails': [],
+                    'done': []})
+        daemon = self.enterContext(subprocess.Popen(
+            DAEMON.format(self.home).split(), text=True, bufsize=1, stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE))
+        self.pve = Storage(lambda line: daemon.stdin.write(line) and daemon.stdout.readline(),
+                           path=self.home, devices=self.home)
+        self.addCleanup(lambda: self.assertEqual(self.pve.warnings, []))
+        self.assertEqual(self.pve.alloc_image(100, 'raw', None, 8192), DISK)
+
+    def store(self, state):
+        with open(f'{self.home}/state', 'w', encoding='utf-8') as out:
+            json.dump(state, out)
+
+    @property
+    def state(self):
+        with open(f'{self.home}/state', encoding='utf-8') as source:
+            return json.load(source)
+
+    @contextlib.contextmanager
+    def changed(self):
+        state = self.state
+        yield state
+        self.store(state)
+
+    def fails(self, words, cause, acts=False):
+        with self.changed() as state:
+            state['fails'].append([words, cause, acts])
+
+    def has(self, **snapshots):
+        """The pool has these volumes, with these snapshots, and none is shared."""
+        volumes = self.state['volumes']
+        self.assertEqual({name.replace('-', '_'): sorted(one['snapshots'])
+                          for name, one in volumes.items()}, snapshots)
+        self.assertFalse(any(one['shared'] for one in volumes.values()))
+
+    def test_it_fits_proxmox_8_and_9(self):
+        for theirs, ours in (11, 11), (15, 15), (16, 15):
+            self.pve.variables['api'] = theirs
+            self.assertEqual(self.pve.call('api'), ours)
+        self.assertTrue(self.pve.activate_storage({}))
+        self.assertEqual(self.pve.call('cluster_lock_storage', ID, 1, 10, 'CODE', 'a', 'b'),
+                         'called with a b')
+
+    def test_a_pool_has_one_storage(self):
+        self.pve.variables['storages'] = {'ceph': {'type': 'rbd', 'pool': 'tank'},
+                                          'local': {'type': 'dir'}, ID: self.pve.config}
+        self.assertEqual(self.pve.on_add_hook(scalar=False), [])
+        self.pve.variables['storages']['first'] = self.pve.config
+        dies("'first' has the pool", self.pve.on_add_hook)
+
+    def test_room_is_what_the_smaller_machines_can_match(self):
+        with self.changed() as state:
+            state['machines'] = [machine(1, 1000 * MIB, 3), machine(2, used=30),
+                                 machine(3, used=30), machine(4, used=90)]
+        self.assertEqual(self.pve.status(scalar=False), [150 * MIB, 50 * MIB, 60 * MIB, 1])
+        self.pve.config['raftblk-copies'] = 5
+        self.assertEqual(self.pve.status(scalar=False)[:2], [0, 0])
+
+    def test_without_a_catalog_it_is_inactive_and_lists_nothing(self):
+        for change in {'damaged': 1}, {'majority': False}:
+            with self.changed() as state:
+                state.update(change)
+            dies('cannot list', self.pve.list_images)
+        self.assertEqual(self.pve.status(scalar=False), [0, 0, 0, 0])
+        self.pve.config['pool'] = 'other'
+        self.assertEqual(self.pve.status(scalar=False), [0, 0, 0, 0])
+
+    def test_lists_and_sizes(self):
+        other = self.pve.alloc_image(101, 'raw', '', 4097.5)
+        self.pve.alloc_image(101, 'raw', 'vm-101-cloudinit', 1)
+        with self.changed() as state:
+            one = state['volumes'][DISK]
+            state['volumes'].update(db={**one, 'name': 'db'},
+                                    gone={**one, 'name': 'vm-9-disk-0', 'state': 'deleted'})
+        self.assertEqual(self.pve.disks(), [DISK, 'vm-101-cloudinit', other])
+        self.assertEqual([one['size'] for one in self.pve.list_images(101)], [4100 << 10, 4 * MIB])
+        self.assertEqual(self.pve.list_images(101, [f'{ID}:{DISK}']), [
+            {'volid': f'{ID}:{DISK}', 'vmid': '100', 'size': 8 * MIB, 'format': 'raw'}])
+        self.pve.activate_volume(DISK)
+        for _ in range(2):
+            self.assertEqual(self.pve.volume_resize(DISK, 9 * MIB - 1, 1), 1)
+        self.assertEqual(self.pve.volume_size_info(DISK, scalar=False), [9 * MIB, 'raw', 0, None])
+        self.assertEqual(self.state['volumes'][DISK]['block_size'], 512)
+
+    def test_a_new_disk_takes_a_number_that_is_free_in_all_pools(self):
+        with self.changed() as state:
+            state['others'] = [{'name': 'slow', 'catalog': {'volumes': [
+                {'name': 'base-100-disk-1'}, {'name': 'vm-1000-disk-2'}]}}]
+        self.fails('create tank/vm-100-disk-2', 'exists')
+        self.assertEqual(self.pve.alloc_image(100, 'raw', None, 1), 'vm-100-disk-3')
+        dies('exists', self.pve.alloc_image, 100, 'raw', DISK, 1)
+
+    def test_long_names_never_change(self):
+        snapshot = 'before_the_upgrade_to_the_next_release_1'
+        self.assertEqual(self.pve.alloc_image(100, 'raw', f'vm-100-state-{snapshot}', 1),
+                         'vm-100-state-before_th.b2d187c5')
+        self.pve.volume_snapshot(DISK, snapshot)
+        self.assertEqual([*self.state['volumes'][DISK]['snapshots']],
+                         ['before_the_upgrade_to_.79e4d65b'])
+        self.assertEqual(os.path.basename(self.pve.path(DISK, snapshot)),
+                         'view.92def1d2383e.792534448682')
+
+    def test_bad_input_reaches_no_command(self):
+        before = self.state['done']
+        for name in ('db', '--force', f'{DISK}\n', f'{DISK} x', f'{DISK}@a', 'vm-100-../x',
+                     'vm-100-$(x)', 'vm-100-ä', 'vm-0-disk-0', 'vm-100-' + 'x' * 25):
+            dies('unable to parse', self.pve.free_image, name)
+            dies('unable to parse', self.pve.activate_volume, name)
+        for name in 'vm-101-disk-0', 'base-100-disk-0', 'vm-100-a b':
+            dies('illegal name', self.pve.alloc_image, 100, 'raw', name, 1)
+        for size in '-1', '1 --force', '1e30', '':
+            dies('no size', self.pve.alloc_image, 100, 'raw', None, size)
+            dies('no whole number', self.pve.volume_resize, DISK, size)
+        for snapshot in '--keep', 'a b', 'a@b':
+            dies('no name', self.pve.volume_snapshot, DISK, snapshot)
+        dies('has to be raw', self.pve.alloc_image, 100, 'qcow2', None, 1)
+        dies('cannot be resized', self.pve.volume_resize, DISK, 16 * MIB, 0, 'a')
+        self.pve.config['pool'] = '--help'
+        dies('no name', self.pve.list_images)
+        self.assertEqual(self.state['done'], before)
+
+    def test_features(self):
+        for volume, snapshot, wanted in ((DISK, None, 'copy rename snapshot sparseinit template'),
+                                         ('base-100-disk-0', None, 'clone copy sparseinit'),
+                                         (DISK, 'a', 'clone copy')):
+            self.assertEqual([name for name in (
+                'clone copy rename replicate snapshot sparseinit template').split()
+                if self.pve.call('volume_has_feature', self.pve.config, name, ID, volume, snapshot)
+            ], wanted.split())
+
+    def test_a_disk_is_shared_only_during_a_migration(self):
+        for end in self.pve.deactivate_volume, self.pve.activate_volume:
+            self.pve.activate_volume(DISK, migrated_from='n2')
+            self.assertTrue(self.state['volumes'][DISK]['shared'])
+            self.fails(f'set tank/{DISK} shared=no', 'in-use')
+            dies('in-use', self.pve.activate_volume, DISK)
+            end(DISK)
+            self.has(vm_100_disk_0=[])
+
+    def test_sharing_ends_when_the_second_writer_has_gone(self):
+        self.pve.activate_volume(DISK, migrated_from='n2')
+        self.fails(f'set tank/{DISK} shared=no', 'in-use')
+        self.pve.deactivate_volume(DISK)
+        self.has(vm_100_disk_0=[])
+
+    def test_a_failed_activation_leaves_nothing_shared(self):
+        self.fails(f'set tank/{DISK} shared=yes', 'timed-out', acts=True)
+        dies('timed-out', self.pve.activate_volume, DISK, migrated_from='n2')
+        self.has(vm_100_disk_0=[])
+
+    def test_only_a_node_without_a_copy_detaches(self):
+        self.pve.deactivate_volume(DISK)
+        for holder in 1, 2:
+            with self.changed() as state:
+                state['volumes'][DISK]['places'][0]['machine'] = holder
+            self.pve.activate_volume(DISK)
+            self.pve.deactivate_volume(DISK)
+            self.assertEqual(DISK in self.state['devices'], holder == 1)
+
+    def test_the_device_of_an_earlier_volume_is_not_used(self):
+        self.pve.activate_volume(DISK)
+        with self.changed() as state:
+            state['volumes'][DISK]['uuid'] = 'new'
+        self.pve.activate_volume(DISK)
+        self.assertEqual(self.state['devices'][DISK]['uuid'], 'new')
+
+    def test_a_view_goes_with_its_snapshot_or_its_disk(self):
+        for snapshot in 'a', 'b':
+            self.pve.volume_snapshot(DISK, snapshot)
+            for _ in range(2):
+                self.pve.activate_volume(DISK, snapshot)
+            self.assertTrue(os.path.exists(self.pve.path(DISK, snapshot)))
+        self.assertEqual(self.pve.disks(), [DISK])
+        for _ in range(2):
+            self.pve.volume_snapshot_delete(DISK, 'a')
+        self.assertEqual(len(self.state['volumes']), 2)
+        for _ in range(2):
+            self.assertEqual(self.pve.free_image(DISK, scalar=False), [None])
+        self.has()
+
+    def test_a_view_never_shows_an_older_snapshot_of_its_name(self):
+        self.pve.volume_snapshot(DISK, 'vzdump')
+        self.pve.activate_volume(DISK, 'vzdump')
+        with self.changed() as state:
+            state['volumes'][DISK]['snapshots'] = {}
+        self.fails('delete tank/view', 'in-use')
+        dies('in-use', self.pve.volume_snapshot, DISK, 'vzdump')
+        self.pve.volume_snapshot(DISK, 'vzdump')
+        self.has(vm_100_disk_0=['vzdump'])
+        self.fails('attach tank/view', 'no-leader')
+        dies('no-leader', self.pve.activate_volume, DISK, 'vzdump')
+        self.has(vm_100_disk_0=['vzdump'])
+
+    def test_a_disk_in_use_keeps_its_snapshots(self):
+        self.pve.volume_snapshot(DISK, 'a')
+        self.fails('set', 'in-use')
+        dies('in-use', self.pve.free_image, DISK)
+        with self.changed() as state:
+            state['volumes'][DISK].update(good_copies=1, attached=[2])
+        dies('no majority', self.pve.free_image, DISK)
+        self.has(vm_100_disk_0=['a'])
+
+    def test_a_rollback_deletes_only_the_snapshot_that_it_has_made(self):
+        for snapshot in 'a', 'before-rollback-mine':
+            self.pve.volume_snapshot(DISK, snapshot)
+        self.assertEqual(self.pve.volume_rollback_is_possible(DISK, 'a', []), 1)
+        self.pve.volume_snapshot_rollback(DISK, 'a')
+        self.fails('snapshot rollback', 'timed-out', acts=True)
+        dies('timed-out', self.pve.volume_snapshot_rollback, DISK, 'a')
+        self.has(vm_100_disk_0=['a', 'before-rollback-mine'])
+
+    def test_a_rollback_that_does_not_work_keeps_the_state_from_before(self):
+        self.pve.volume_snapshot(DISK, 'a')
+        with self.changed() as state:
+            state['volumes'][DISK]['good_copies'] = 0
+        self.fails('snapshot rollback', 'timed-out', acts=True)
+        dies('timed-out', self.pve.volume_snapshot_rollback, DISK, 'a')
+        self.assertEqual(len(self.state['volumes'][DISK]['snapshots']), 2)
+
+    def test_a_rollback_needs_a_majority_with_the_snapshot(self):
+        self.pve.volume_snapshot(DISK, 'a')
+        dies('has no snapshot', self.pve.volume_rollback_is_possible, DISK, 'b', [])
+        with self.changed() as state:
+            state['volumes'][DISK]['snapshots']['a']['machines'] = [1, 2]
+            state['machines'][1]['away'] = True
+        dies('only 1 running', self.pve.volume_rollback_is_possible, DISK, 'a', [])
+
+    def test_templates_clones_and_new_names(self):
+        dies('can be cloned', self.pve.clone_image, DISK, 101)
+        base = self.pve.create_base(DISK)
+        dies('already', self.pve.create_base, base)
+        clone = self.pve.clone_image(base, 101)
+        self.assertEqual(self.pve.rename_volume(clone, 102, None), f'{ID}:vm-102-disk-0')
+        self.pve.volume_snapshot('vm-102-disk-0', 'a')
+        self.pve.clone_image('vm-102-disk-0', 100, 'a')
+        dies('has snapshots', self.pve.rename_volume, 'vm-102-disk-0', 103, 'vm-103-disk-7')
+        self.fails('create', 'no-room')
+        dies('no-room', self.pve.clone_image, base, 104)
+        self.has(base_100_disk_0=[], vm_102_disk_0=['a'], vm_100_disk_1=[])
+
+    def test_a_rename_that_fails_keeps_the_old_disk(self):
+        for words, cause in ('snapshot create', 'no-room'), ('create', 'no-room'), (
+                f'delete tank/{DISK}', 'in-use'):
+            self.fails(words, cause)
+            dies(cause, self.pve.create_base, DISK)
+            self.has(vm_100_disk_0=[])
+        with self.changed() as state:
+            state['reach'] = 2
+        self.pve.variables['patience'] = 0
+        dies('fewer copies', self.pve.create_base, DISK)
+        self.has(vm_100_disk_0=[])
+
+    def test_a_rename_keeps_the_new_disk_if_the_old_one_may_go(self):
+        self.fails(f'delete tank/{DISK}', 'timed-out', acts=True)
+        dies('has the data', self.pve.create_base, DISK)
+        self.has(base_100_disk_0=[])

@@ -1,0 +1,206 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+#
+# A pool, through the commands of raftblk and their JSON.  No shell takes part.  Each name and
+# number that comes from the tool passes a pattern, because Proxmox runs with perl -T.
+package Raftblk::Pool;
+
+use strict;
+use warnings;
+
+use IPC::Open3 qw(open3);
+use JSON::PP ();
+use List::Util qw(any first);
+
+our $PATH = '/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+sub checked_name {
+    my ($text) = @_;
+    my ($name) = ($text // q{}) =~ /\A([A-Za-z0-9][A-Za-z0-9._-]{0,30})\z/x;
+    return $name // die "raftblk: '@{[ $text // q{} ]}' is no name: a name has up to 31 letters, "
+        . "digits, '.', '_' and '-', and begins with a letter or a digit\n";
+}
+
+sub checked_number {
+    my ($text) = @_;
+    my ($number) = ($text // q{}) =~ /\A([0-9]{1,18})\z/x;
+    die "raftblk: '@{[ $text // q{} ]}' is no whole number\n" if !defined $number;
+    return 0 + $number;
+}
+
+sub new {
+    my ($class, $name) = @_;
+    return bless { name => checked_name($name) }, $class;
+}
+
+sub name {
+    my ($self) = @_;
+    return $self->{name};
+}
+
+# "tank/db", or "tank/db@monday"
+sub id {
+    my ($self, $volume, $snapshot) = @_;
+    my $id = "$self->{name}/" . checked_name($volume);
+    return defined $snapshot ? "$id\@" . checked_name($snapshot) : $id;
+}
+
+# ---- the tool ----
+
+# Return {output}, or after a failure {cause, message}.  Documentation/errors.md has the causes.
+sub attempt {
+    my (@words) = @_;
+    local @ENV{qw(PATH LC_ALL)} = ($PATH, 'C');
+    delete local @ENV{qw(IFS CDPATH ENV BASH_ENV)};
+    local $/ = undef;
+    local $? = 0;
+
+    open my $errors, '+>', undef or die "raftblk: cannot make a temporary file: $!\n";
+    my $pid = open3(my $in, my $out, '>&' . fileno $errors, 'raftblk', @words, '--json');
+    close $in;
+    my $output = <$out>;
+    waitpid $pid, 0;
+    seek $errors, 0, 0;
+    my $said = <$errors>;
+    close $errors;
+    return $? ? failure($said // q{}, "@words") : { output => $output };
+}
+
+sub failure {
+    my ($said, $command) = @_;
+    my @lines = split /\n/x, $said;
+    my $cause = eval { JSON::PP->new->decode($lines[-1] // q{})->{cause} };
+    pop @lines if $cause;
+    my ($text) = join("\n", @lines) =~ /\A(.*)\z/sx;
+    return { cause => $cause // 'failed', message => $text || "'raftblk $command' was cut off" };
+}
+
+# Return the output, or die unless the cause is among those given.
+sub output_of {
+    my ($result, @harmless) = @_;
+    return $result->{output} if !$result->{cause} || any { $_ eq $result->{cause} } @harmless;
+    die "$result->{message}\n";
+}
+
+sub run {
+    my (@words) = @_;
+    return output_of(attempt(@words));
+}
+
+sub query {
+    my (@words) = @_;
+    return JSON::PP->new->decode(run(@words));
+}
+
+# Return the status of one volume or pool, or undef if it is not up here.
+sub status_of {
+    my ($name) = @_;
+    my $output = output_of(attempt('status', $name), 'not-up', 'not-found');
+    return $output && JSON::PP->new->decode($output)->{volumes}[0];
+}
+
+# The names that this machine's pools and volumes have taken.  /dev/raftblk has those of all pools.
+sub names_here {
+    my @groups = @{ query('status')->{volumes} };
+    return map { $_->{name} } @groups, map { @{ ($_->{catalog} // {})->{volumes} // [] } } @groups;
+}
+
+# ---- the catalog ----
+
+sub volume_from {
+    my ($json, $self_id) = @_;
+    return {
+        name      => checked_name($json->{name}),
+        uuid      => $json->{uuid},
+        attached  => scalar @{ $json->{attached} },
+        has_copy  => (any { $_->{machine} == $self_id && $_->{wanted} } @{ $json->{places} }),
+        map { $_ => checked_number($json->{$_}) } qw(size used copies good_copies),
+    };
+}
+
+sub machine_from {
+    my ($json) = @_;
+    return {
+        away    => !!$json->{away},
+        drained => !!$json->{drained},
+        map { $_ => checked_number($json->{$_}) } qw(id size used_percent),
+    };
+}
+
+# Return {volumes, machines, damaged}, or {why} if this machine cannot read the catalog.
+sub try_catalog {
+    my ($self) = @_;
+    my $root = status_of($self->{name}) // return { why => 'it is not up on this node' };
+    my $catalog = $root->{catalog}
+        // return { why => $root->{is_pool} ? $root->{why} : 'it is no pool' };
+    my @volumes = grep { $_->{state} ne 'deleted' } @{ $catalog->{volumes} };
+    return {
+        volumes  => [map { volume_from($_, $root->{node_id}) } @volumes],
+        machines => [map { machine_from($_) } @{ $catalog->{machines} }],
+        damaged  => $catalog->{damaged},
+    };
+}
+
+# With damaged records, a volume that exists could be missing from the list.
+sub catalog {
+    my ($self) = @_;
+    my $catalog = $self->try_catalog();
+    my $why = $catalog->{damaged} ? 'records are damaged' : $catalog->{why};
+    die "raftblk: cannot list the volumes of '$self->{name}': $why; "
+        . "see 'raftblk status $self->{name}'\n" if $why;
+    return $catalog;
+}
+
+sub find_volume {
+    my ($self, $name, $catalog) = @_;
+    return first { $_->{name} eq $name } @{ ($catalog // $self->catalog())->{volumes} };
+}
+
+sub volume {
+    my ($self, $name, $catalog) = @_;
+    return $self->find_volume($name, $catalog)
+        // die "raftblk: the pool '$self->{name}' has no volume '$name'\n";
+}
+
+# Return {name => {state, machines}}.
+sub snapshots {
+    my ($self, $volume) = @_;
+    my @own = grep { $_->{volume} eq $volume } @{ query('snapshot', 'list', $self->{name}) };
+    return { map { checked_name($_->{name}) => $_ } @own };
+}
+
+# ---- volumes ----
+
+# Return the status of the volume's device on this machine, or undef.
+sub device {
+    my ($self, $volume) = @_;
+    my $status = status_of($self->id($volume));
+    return $status && $status->{device} ? $status : undef;
+}
+
+# A device that is there needs no majority of the pool.  But it may be that of a deleted volume.
+sub attach {
+    my ($self, $volume) = @_;
+    if (my $device = $self->device($volume)) {
+        my $catalog = $self->try_catalog();
+        return if $catalog->{why} || $catalog->{damaged};
+        return if $self->volume($volume, $catalog)->{uuid} eq $device->{uuid};
+        run('detach', $self->id($volume));
+    }
+    run('attach', $self->id($volume));
+    return;
+}
+
+# What is gone already is no failure.
+sub delete_volume {
+    my ($self, $volume) = @_;
+    output_of(attempt('delete', $self->id($volume), '--detach', '--yes'), 'not-found');
+    return;
+}
+
+sub delete_snapshot {
+    my ($self, $volume, $snapshot) = @_;
+    output_of(attempt('snapshot', 'delete', $self->id($volume, $snapshot)), 'not-found');
+    return;
+}
+
+1;

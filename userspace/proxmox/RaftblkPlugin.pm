@@ -1,0 +1,487 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+#
+# The storage plugin for Proxmox VE.  It keeps no state.  Proxmox fixes the order of each method's
+# arguments, and later versions append more.  See Documentation/internals/proxmox.md.
+package PVE::Storage::Custom::RaftblkPlugin;
+
+use strict;
+use warnings;
+
+use base qw(PVE::Storage::Plugin);
+
+use Fcntl qw(O_EXCL O_RDWR);
+use List::Util qw(any min sum0);
+use Time::HiRes ();
+
+use Raftblk::Names ();
+use Raftblk::Pool ();
+
+our $DEVICES = '/dev/raftblk';
+our $PATIENCE_SECONDS = 60;
+
+my $NEWEST_API = 15;
+my $BLOCK = 4096;
+my $SMALLEST = 4 << 20;
+my $FULL_PERCENT = 80;    # a fuller machine takes no new copy
+
+# Otherwise a migration would copy the disks.
+push @PVE::Storage::Plugin::SHARED_STORAGE, 'raftblk';    ## no critic (ProhibitPackageVars)
+
+# ---- what Proxmox asks when it loads the plugin ----
+
+sub api { return min(PVE::Storage::APIVER(), $NEWEST_API) }
+
+sub type { return 'raftblk' }
+
+sub plugindata {
+    return {
+        content                => [{ images => 1, rootdir => 1 }, { images => 1 }],
+        format                 => [{ raw => 1 }, 'raw'],
+        'sensitive-properties' => {},
+    };
+}
+
+# Another plugin defines 'pool'.  A second definition would keep all storages from loading.
+sub properties {
+    return {
+        'raftblk-copies' => {
+            type        => 'integer',
+            description => 'Number of copies of each new disk; 3 by default.',
+            minimum     => 1,
+            maximum     => 15,
+        },
+    };
+}
+
+sub options {
+    return {
+        pool => { fixed => 1 },
+        map { $_ => { optional => 1 } } qw(raftblk-copies nodes disable content bwlimit shared),
+    };
+}
+
+# ---- helpers ----
+
+sub _pool {
+    my ($scfg) = @_;
+    return Raftblk::Pool->new($scfg->{pool});
+}
+
+sub _copies {
+    my ($scfg) = @_;
+    return Raftblk::Pool::checked_number($scfg->{'raftblk-copies'} // 3);
+}
+
+sub _disk {
+    my ($volname) = @_;
+    return (__PACKAGE__->parse_volname($volname))[1];
+}
+
+# A name that Proxmox has chosen for a new disk of this guest
+sub _new_disk {
+    my ($volname, $vmid) = @_;
+    die "raftblk: illegal name '$volname'; it has to be 'vm-$vmid-*'\n"
+        if $volname !~ /\Avm-\Q$vmid\E-[A-Za-z0-9._-]+\z/x;
+    return _disk(Raftblk::Names::shortened($volname));
+}
+
+sub _snapshot {
+    my ($snap) = @_;
+    return Raftblk::Pool::checked_name(Raftblk::Names::shortened($snap));
+}
+
+sub _volume_bytes {
+    my ($bytes) = @_;
+    $bytes = Raftblk::Pool::checked_number($bytes);
+    return $bytes < $SMALLEST ? $SMALLEST : $bytes + -$bytes % $BLOCK;
+}
+
+# Return whether the condition has come true in time.
+sub _await {
+    my ($condition) = @_;
+    my $clock = sub { Time::HiRes::clock_gettime(Time::HiRes::CLOCK_MONOTONIC()) };
+    my $until = $clock->() + $PATIENCE_SECONDS;
+    while (!$condition->()) {
+        return 0 if $clock->() > $until;
+        Time::HiRes::sleep(0.5);
+    }
+    return 1;
+}
+
+# Call the cleanup after the work, also if that dies.  The work's error goes first.
+sub _finally {
+    my ($work, $cleanup) = @_;
+    my $error = eval { $work->(); 1 } ? undef : $@;
+    if (!eval { $cleanup->(); 1 }) {
+        chomp(my $trouble = $@);
+        warn "$trouble\n";
+    }
+    return if !defined $error;
+    chomp $error;
+    die "$error\n";
+}
+
+# ---- the storage ----
+
+sub activate_storage   { return 1 }
+sub deactivate_storage { return 1 }
+
+sub on_add_hook {
+    my ($class, $storeid, $scfg) = @_;
+    my $name = _pool($scfg)->name();
+    my $storages = PVE::Storage::config()->{ids};
+    for my $other (sort grep { $_ ne $storeid } keys %$storages) {
+        my $cfg = $storages->{$other};
+        die "raftblk: the storage '$other' has the pool '$name' already, and each disk would "
+            . "appear in both\n" if $cfg->{type} eq type() && $cfg->{pool} eq $name;
+    }
+    return;
+}
+
+# The catalog refuses a second volume of a name.  Proxmox's lock would only abort slow calls.
+sub cluster_lock_storage {
+    my ($class, $storeid, $shared, $timeout, $code, @arguments) = @_;
+    return $code->(@arguments);
+}
+
+# How much data fits into these rooms?  A machine has one copy of a block at most.
+sub _capacity {
+    my ($copies, @rooms) = @_;
+    @rooms = sort { $b <=> $a } @rooms;
+    return int min(map { sum0(@rooms[$_ .. $#rooms]) / ($copies - $_) } 0 .. $copies - 1);
+}
+
+sub status {
+    my ($class, $storeid, $scfg) = @_;
+    my $machines = _pool($scfg)->try_catalog()->{machines} // return (0, 0, 0, 0);
+    my $copies = _copies($scfg);
+    my @open = grep { !$_->{drained} && $_->{used_percent} < $FULL_PERCENT } @$machines;
+    return (
+        _capacity($copies, map { $_->{size} } @$machines),
+        _capacity($copies, map { $_->{size} * ($FULL_PERCENT - $_->{used_percent}) / 100 } @open),
+        int(sum0(map { $_->{size} * $_->{used_percent} / 100 } @$machines) / $copies),
+        1,
+    );
+}
+
+# ---- names and lists ----
+
+sub parse_volname {
+    my ($class, $volname) = @_;
+    my ($name, $vmid, $is_base) = Raftblk::Names::disk($volname)
+        or die "raftblk: unable to parse the volume name '$volname'\n";
+    return ('images', $name, $vmid, undef, undef, $is_base, 'raw');
+}
+
+sub filesystem_path {
+    my ($class, $scfg, $volname, $snap) = @_;
+    my (undef, $name, $vmid) = $class->parse_volname($volname);
+    $name = Raftblk::Names::view(_pool($scfg)->name(), $name, _snapshot($snap)) if $snap;
+    return wantarray ? ("$DEVICES/$name", $vmid, 'images') : "$DEVICES/$name";
+}
+
+sub list_images {
+    my ($class, $storeid, $scfg, $vmid, $volids) = @_;
+    my @images;
+    for my $volume (@{ _pool($scfg)->catalog()->{volumes} }) {
+        my ($name, $owner) = Raftblk::Names::disk($volume->{name}) or next;
+        my $volid = "$storeid:$name";
+        next if $volids ? !any { $_ eq $volid } @$volids : defined $vmid && $owner ne $vmid;
+        push @images, { volid => $volid, vmid => $owner, size => $volume->{size}, format => 'raw' };
+    }
+    return \@images;
+}
+
+sub volume_size_info {
+    my ($class, $scfg, $storeid, $volname) = @_;
+    my $volume = _pool($scfg)->volume(_disk($volname));
+    return wantarray ? ($volume->{size}, 'raw', $volume->{used}, undef) : $volume->{size};
+}
+
+sub volume_has_feature {
+    my ($class, $scfg, $feature, $storeid, $volname, $snap) = @_;
+    my %features = (
+        current  => [qw(snapshot template rename copy sparseinit)],
+        base     => [qw(clone copy sparseinit)],
+        snapshot => [qw(clone copy)],
+    );
+    my $is_base = ($class->parse_volname($volname))[5];
+    my $kind = $snap ? 'snapshot' : $is_base ? 'base' : 'current';
+    return (any { $_ eq $feature } @{ $features{$kind} }) ? 1 : undef;
+}
+
+# ---- making and freeing disks ----
+
+# Without a name, take the guest's next one.  Another node may take that in the same moment.
+sub _create {
+    my ($pool, $vmid, $name, @options) = @_;
+    my @taken = $name ? () : Raftblk::Pool::names_here();
+    while (1) {
+        my $next = $name || Raftblk::Names::free_disk($vmid, @taken);
+        my $result = Raftblk::Pool::attempt('create', $pool->id($next), @options);
+        return $next if !$result->{cause};
+        Raftblk::Pool::output_of($result, $name ? () : 'exists');
+        push @taken, $next;
+    }
+    return;
+}
+
+sub alloc_image {
+    my ($class, $storeid, $scfg, $vmid, $format, $volname, $kib) = @_;
+    die "raftblk: unsupported format '$format'; a disk has to be raw\n" if $format ne 'raw';
+    $vmid = Raftblk::Pool::checked_number($vmid);
+    # Proxmox may have divided bytes by 1024.
+    my ($whole, $fraction) = $kib =~ /\A([0-9]{1,15})([.][0-9]+)?\z/x
+        or die "raftblk: '$kib' is no size in KiB\n";
+    return _create(
+        _pool($scfg), $vmid, $volname && _new_disk($volname, $vmid),
+        '--size', _volume_bytes(($whole + ($fraction && $fraction > 0 ? 1 : 0)) * 1024),
+        '--block-size', 512, '--copies', _copies($scfg),
+    );
+}
+
+sub _delete_views {
+    my ($pool, $name) = @_;
+    my $prefix = Raftblk::Names::views_of($pool->name(), $name);
+    my @views = grep { index($_, $prefix) == 0 } map { $_->{name} } @{ $pool->catalog()->{volumes} };
+    $pool->delete_volume($_) for @views;
+    return;
+}
+
+sub free_image {
+    my ($class, $storeid, $scfg, $volname) = @_;
+    my ($pool, $name) = (_pool($scfg), _disk($volname));
+    my @snapshots = sort keys %{ $pool->snapshots($name) };
+    _check_unused($pool, $name) if @snapshots;
+    _delete_views($pool, $name);
+    $pool->delete_snapshot($name, $_) for @snapshots;
+    $pool->delete_volume($name);
+    return undef;    ## no critic (ProhibitExplicitReturnUndef): Proxmox runs any other value
+}
+
+sub volume_resize {
+    my ($class, $scfg, $storeid, $volname, $bytes, $running, $snap) = @_;
+    die "raftblk: a snapshot cannot be resized\n" if $snap;
+    my ($pool, $name, $size) = (_pool($scfg), _disk($volname), _volume_bytes($bytes));
+    Raftblk::Pool::run('resize', $pool->id($name), $size) if $size != $pool->volume($name)->{size};
+    # QEMU looks at the device next.
+    _await(sub { (($pool->device($name) // return 1)->{size}) >= $size })
+        or die "raftblk: $name has grown, but not its device on this node yet\n";
+    return 1;
+}
+
+# ---- devices, and live migration ----
+
+sub _attach {
+    my ($pool, $name) = @_;
+    $pool->attach($name);
+    _await(sub { -e "$DEVICES/$name" }) or die "raftblk: udev has not made $DEVICES/$name\n";
+    return;
+}
+
+sub _attach_view {
+    my ($pool, $name, $snapshot) = @_;
+    my $view = Raftblk::Names::view($pool->name(), $name, $snapshot);
+    my $result = Raftblk::Pool::attempt('create', $pool->id($view), '--from',
+        $pool->id($name, $snapshot), '--copies', 1);
+    Raftblk::Pool::output_of($result, 'exists');
+    my $attached;
+    _finally(sub { _attach($pool, $view); $attached = 1 },
+        sub { $pool->delete_volume($view) if !$attached && !$result->{cause} });
+    return;
+}
+
+# The volume's leader refuses this while two nodes have the disk open for writing.
+sub _unshare {
+    my ($pool, $name) = @_;
+    return Raftblk::Pool::attempt('set', $pool->id($name), 'shared=no');
+}
+
+sub activate_volume {
+    my ($class, $storeid, $scfg, $volname, $snap) = @_;
+    my ($pool, $name) = (_pool($scfg), _disk($volname));
+    if ($snap) {
+        _attach_view($pool, $name, _snapshot($snap));
+        return 1;
+    }
+    _attach($pool, $name);
+    if (!$ENV{PVE_MIGRATED_FROM}) {
+        # This node's status may be old, so always ask the leader.
+        Raftblk::Pool::output_of(_unshare($pool, $name));
+        return 1;
+    }
+    # The QEMU of a migration's target opens the disk for writing while the source still runs.
+    my $result = Raftblk::Pool::attempt('set', $pool->id($name), 'shared=yes');
+    _unshare($pool, $name) if $result->{cause};    # after a time-out, it may be shared
+    Raftblk::Pool::output_of($result);
+    return 1;
+}
+
+sub deactivate_volume {
+    my ($class, $storeid, $scfg, $volname, $snap) = @_;
+    my ($pool, $name) = (_pool($scfg), _disk($volname));
+    return 1 if $snap;    # other tasks may still need the view
+    my $device = $pool->device($name) // return 1;
+    if ($device->{shared}) {
+        my $result;
+        # Proxmox may have killed QEMU just now.
+        _await(sub { (($result = _unshare($pool, $name))->{cause} // q{}) ne 'in-use' });
+        Raftblk::Pool::output_of($result);
+    }
+    # A copy would restart with its device.  A device that stays does no harm.
+    my $catalog = $pool->try_catalog();
+    my $volume = $catalog->{volumes} && $pool->find_volume($name, $catalog);
+    Raftblk::Pool::attempt('detach', $pool->id($name)) if $volume && !$volume->{has_copy};
+    return 1;
+}
+
+# Return a handle.  While it is open, no guest on any node can write to the disk.
+sub _claim {
+    my ($pool, $name) = @_;
+    _attach($pool, $name);
+    Raftblk::Pool::output_of(_unshare($pool, $name));
+    sysopen my $handle, "$DEVICES/$name", O_RDWR | O_EXCL
+        or die "raftblk: $name is in use, or does not work: $!\n";
+    return $handle;
+}
+
+# A disk that cannot be freed must keep its snapshots.  Without a majority, they may be all it has.
+sub _check_unused {
+    my ($pool, $name) = @_;
+    my $volume = $pool->find_volume($name) // return;
+    if (2 * $volume->{good_copies} > $volume->{copies}) {
+        close _claim($pool, $name);
+    } elsif ($volume->{attached}) {
+        die "raftblk: $name has no majority of its copies, and may be in use; "
+            . "see 'raftblk status @{[ $pool->id($name) ]}'\n";
+    }
+    return;
+}
+
+# ---- snapshots ----
+
+# A container's backup mounts the snapshot without its journal.
+sub volume_snapshot_needs_fsfreeze { return 1 }
+
+sub volume_snapshot {
+    my ($class, $scfg, $storeid, $volname, $snap) = @_;
+    my ($pool, $name, $snapshot) = (_pool($scfg), _disk($volname), _snapshot($snap));
+    Raftblk::Pool::run('snapshot', 'create', $pool->id($name, $snapshot));
+    # If somebody has deleted an older snapshot of this name by hand, its view has other data.
+    my $is_clean;
+    _finally(
+        sub {
+            $pool->delete_volume(Raftblk::Names::view($pool->name(), $name, $snapshot));
+            $is_clean = 1;
+        },
+        sub { $pool->delete_snapshot($name, $snapshot) if !$is_clean },
+    );
+    return;
+}
+
+sub volume_snapshot_delete {
+    my ($class, $scfg, $storeid, $volname, $snap) = @_;
+    my ($pool, $name, $snapshot) = (_pool($scfg), _disk($volname), _snapshot($snap));
+    $pool->delete_volume(Raftblk::Names::view($pool->name(), $name, $snapshot));
+    $pool->delete_snapshot($name, $snapshot);
+    return;
+}
+
+sub volume_rollback_is_possible {
+    my ($class, $scfg, $storeid, $volname, $snap) = @_;
+    my ($pool, $name) = (_pool($scfg), _disk($volname));
+    my $catalog = $pool->catalog();
+    my $copies = $pool->volume($name, $catalog)->{copies};
+    my $snapshot = $pool->snapshots($name)->{ _snapshot($snap) }
+        // die "raftblk: $name has no snapshot '$snap'\n";
+    my %answers = map { $_->{id} => !$_->{away} } @{ $catalog->{machines} };
+    my $holders = $snapshot->{state} eq 'ok' ? grep { $answers{$_} } @{ $snapshot->{machines} } : 0;
+    return 1 if 2 * $holders > $copies;
+    die "raftblk: only $holders running machines have the snapshot '$snap' of $name, which has "
+        . "$copies copies. Start the others, or clone the guest from the snapshot\n";
+}
+
+# The tool keeps the state from before as a snapshot, which Proxmox could neither show nor delete.
+sub volume_snapshot_rollback {
+    my ($class, $scfg, $storeid, $volname, $snap) = @_;
+    my ($pool, $name, $snapshot) = (_pool($scfg), _disk($volname), _snapshot($snap));
+    my $before = $pool->snapshots($name);
+    _finally(
+        sub { Raftblk::Pool::run('snapshot', 'rollback', $pool->id($name, $snapshot), '--force') },
+        sub {
+            return if !$pool->volume($name)->{good_copies};    # then nothing else has that state
+            my @new = grep { !$before->{$_} } keys %{ $pool->snapshots($name) };
+            $pool->delete_snapshot($name, $_) for grep { /\Abefore-rollback-/x } @new;
+        },
+    );
+    return;
+}
+
+# ---- clones, templates and new names ----
+
+# A snapshot that was kept would get lost as the copies move, so each clone takes its own.
+sub _clone_volume {
+    my ($pool, $from, $vmid, $name, $copies) = @_;
+    my $scaffold = Raftblk::Names::scaffold();
+    my $source = $pool->id($from, $scaffold);
+    _finally(
+        sub {
+            Raftblk::Pool::run('snapshot', 'create', $source);
+            $name = _create($pool, $vmid, $name, '--from', $source, '--copies', $copies);
+        },
+        sub { $pool->delete_snapshot($from, $scaffold) },
+    );
+    return $name;
+}
+
+sub clone_image {
+    my ($class, $scfg, $storeid, $volname, $vmid, $snap) = @_;
+    my (undef, $name, undef, undef, undef, $is_base) = $class->parse_volname($volname);
+    my $pool = _pool($scfg);
+    $vmid = Raftblk::Pool::checked_number($vmid);
+    return _create($pool, $vmid, undef, '--from', $pool->id($name, _snapshot($snap)),
+        '--copies', _copies($scfg)) if $snap;
+    die "raftblk: only a template's disk or a snapshot can be cloned, not $name\n" if !$is_base;
+    return _clone_volume($pool, $name, $vmid, undef, _copies($scfg));
+}
+
+# The old volume goes last, and only if the new one has as many good copies.
+sub _rename {
+    my ($pool, $old, $vmid, $new) = @_;
+    my @snapshots = keys %{ $pool->snapshots($old) };
+    die "raftblk: $old has snapshots, so it cannot get another name\n"
+        if any { !Raftblk::Names::is_scaffold($_) } @snapshots;
+    my $claim = _claim($pool, $old);
+    my $was = $pool->volume($old);
+    $pool->delete_snapshot($old, $_) for @snapshots;
+    $new = _clone_volume($pool, $old, $vmid, $new, $was->{copies});
+    if (!_await(sub { $pool->volume($new)->{good_copies} >= $was->{good_copies} })) {
+        $pool->delete_volume($new);
+        die "raftblk: $old keeps its name, because $new has got fewer copies; "
+            . "see 'raftblk status @{[ $pool->name() ]}'\n";
+    }
+    close $claim;
+    my $result = Raftblk::Pool::attempt('delete', $pool->id($old), '--detach', '--yes');
+    my $cause = $result->{cause} // return $new;
+    # After any other cause, the old volume may still go.
+    die "$result->{message}\nraftblk: $new has the data of $old, and stays\n" if $cause ne 'in-use';
+    $pool->delete_volume($new);
+    die "$result->{message}\n";
+}
+
+sub create_base {
+    my ($class, $storeid, $scfg, $volname) = @_;
+    my (undef, $name, $vmid, undef, undef, $is_base) = $class->parse_volname($volname);
+    die "raftblk: $name is a template's disk already\n" if $is_base;
+    return _rename(_pool($scfg), $name, $vmid,
+        _disk(Raftblk::Names::shortened($name =~ s/\Avm-/base-/rx)));
+}
+
+sub rename_volume {
+    my ($class, $scfg, $storeid, $volname, $vmid, $target) = @_;
+    $vmid = Raftblk::Pool::checked_number($vmid);
+    return "$storeid:"
+        . _rename(_pool($scfg), _disk($volname), $vmid, $target && _new_disk($target, $vmid));
+}
+
+1;
