@@ -166,3 +166,25 @@ REPLICA_TEST(pool_old_wish, "a wish from before the newest open does not show a 
 	c.if_idle = true;
 	check(raftblk_fence_begin(&W1->rep, &c) == -EAGAIN);
 }
+
+REPLICA_TEST(pool_open_inherited, "a member's late open is not granted after its right has moved")
+{
+	static struct raftblk_change share;
+	struct raftblk_msg_wish open = { .kind = RAFTBLK_WISH_OPEN, .nonce = 7 };
+	struct raftblk_msg_wish inherit = { .kind = RAFTBLK_WISH_INHERIT, .nonce = 7 };
+	const struct raftblk_writers *table = &W1->rep.track.writers;
+
+	start_copies(3);
+	share = (struct raftblk_change){ .kind = RAFTBLK_CHANGE_SHARE, .shared = true };
+	check(!change_now(W1, &share));
+	pass(2000);
+	check(!raftblk_wish_grant(&W1->rep, 2, &open));
+	inherit.version = raftblk_writers_find(table, 2)->version;
+	check(!raftblk_wish_grant(&W1->rep, RAFTBLK_MACHINE_IDS + 2, &inherit));
+	check(raftblk_writer_writes(raftblk_writers_find(table, RAFTBLK_MACHINE_IDS + 2)));
+	check(!raftblk_wish_grant(&W1->rep, 2, &open));
+	check(!raftblk_writer_writes(raftblk_writers_find(table, 2)));
+	open.nonce++;
+	check(!raftblk_wish_grant(&W1->rep, 2, &open));
+	check(raftblk_writer_writes(raftblk_writers_find(table, 2)));
+}
