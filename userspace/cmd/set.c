@@ -15,6 +15,7 @@
 #include "../module/command.h"
 #include "../module/volume.h"
 #include "../pool/admin.h"
+#include "../service/service.h"
 #include "args.h"
 #include "verbs.h"
 
@@ -148,6 +149,16 @@ static int tune_client(struct target *t, const struct nl_settings *s)
 		.has_io_timeout = true, .io_timeout_ms = s->io_timeout_ms }));
 }
 
+/* With such a setting, the export would not start at the next take-over. */
+static int refuse_if_exported(const struct target *t, bool writeback, u32 io_timeout_ms)
+{
+	if ((!writeback && !io_timeout_ms) || !service_exports(t->vol->name))
+		return EXIT_OK;
+	return fail(REFUSED(IN_USE), "%s is exported over NVMe/TCP. %s", t->name, writeback ?
+		    "With cache=writeback, its host would not learn that a take-over has lost writes" :
+		    "With an io-timeout, its host would get an error in place of a take-over");
+}
+
 static int run_set(struct target *t, const struct args *a)
 {
 	struct nl_settings s = { 0 };
@@ -183,7 +194,8 @@ static int run_set(struct target *t, const struct args *a)
 		return ret;
 	if (shared && writeback)
 		return fail(EXIT_USAGE, CACHE_NOT_SHARED);
-	ret = target_require(t) ?: target_check_member(t);
+	ret = target_require(t) ?: target_check_member(t) ?:
+	      refuse_if_exported(t, writeback, s.io_timeout_ms);
 	if (!ret && t->kind == TARGET_POOL && (shares || caches || s.has_io_timeout))
 		ret = fail(EXIT_USAGE, "'%s' is a pool; set that for one of its volumes, as in '%s/NAME'",
 			   t->vol->name, t->vol->name);

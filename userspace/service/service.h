@@ -175,6 +175,9 @@ int service_load(struct service *s, const char *name);
 /* The same for the service that has this volume, as its first one or as another one. */
 int service_find(struct service *s, const char *volume);
 
+/* Does a service on this machine export the volume with raftblk-nvme@.service? */
+bool service_exports(const char *volume);
+
 /* ---- state.c ---- */
 
 /* The service may start here while RUN_DIR has a file of its name.  Return 0 or -1 and errno. */

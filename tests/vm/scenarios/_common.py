@@ -48,9 +48,11 @@ def modprobe(node, name):
     said = subprocess.check_output(['modprobe', '-d', kernel.folder, '-S', kernel.release,
                                     '--show-depends', '--ignore-install', name], text=True)
     for path in re.findall(r'^insmod (\S+)', said, re.M):
+        loaded = '/sys/module/' + os.path.basename(path).split('.')[0].replace('-', '_')
         with (lzma.open if path.endswith('.xz') else open)(path, 'rb') as module:
-            node.run(f'cat >/run/m.ko; [ -e /sys/module/{os.path.basename(path).split(".")[0]} ] '
-                     '|| insmod /run/m.ko', input=module.read(), timeout=120)
+            # A module below arch/ is optional, and needs instructions that the processor may lack.
+            node.run(f'cat >/run/m.ko; [ -e {loaded} ] || insmod /run/m.ko', input=module.read(),
+                     timeout=120, check='/kernel/arch/' not in path)
 
 
 def form(lab, log='64M', create=(), members=None):

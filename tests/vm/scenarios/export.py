@@ -4,7 +4,7 @@
 n1 and n2 serve, as Documentation/export.md says.  n3 only keeps a copy, and n4 is the host.
 """
 
-from _common import VOLUME, all_there, each, expect, form, modprobe, shell_refused
+from _common import VOLUME, all_there, each, expect, form, modprobe, refused, shell_refused
 from _page import commands, type_on
 from _service import LOST_SAYS, says
 
@@ -68,6 +68,9 @@ def set_up(lab, servers, host):
     for _, command in commands('Serve the volume', PAGE):
         for node in servers:
             type_on(node, command)
+    for setting in 'cache=writeback', 'io-timeout=30s':
+        refused(servers[1], f'set {VOLUME} {setting}', 'is exported', 1)
+    servers[1].raftblk('set', VOLUME, 'cache=writethrough', 'io-timeout=0')
     for _, command in commands('Connect the host', PAGE)[1:]:
         type_on(host, command)
     lab.wait(lambda: not host.run(f'test -b {DISK}', check=False).rc, 60, 'the disk', every=1)
