@@ -274,6 +274,8 @@ sub volume_resize {
 
 sub _attach {
     my ($pool, $name) = @_;
+    # Proxmox tries only once to start a guest at boot, and the pool may come up later.
+    _await(sub { $pool->device($name) || !$pool->try_catalog()->{why} });
     $pool->attach($name);
     _await(sub { -e "$DEVICES/$name" }) or die "raftblk: udev has not made $DEVICES/$name\n";
     return;

@@ -97,9 +97,11 @@ class Host:
         self.node.run('sync -f /')
         self.node.kill()
 
-    def returns(self):
+    def returns(self, disk):
+        """The disk is activated at once, as for a guest that starts at boot."""
         self.node.start()
         self.boot()
+        self.pve.activate_volume(disk)
         _pool.await_ok(self.node.lab, self.node)
 
 

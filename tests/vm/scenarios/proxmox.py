@@ -76,9 +76,26 @@ def node_dies(n1, n2, n3, disk):
     n3.start(disk)
     n3.guest.writes_on(n3.node)
     spare = n3.pve.alloc_image(101, 'raw', None, 4096)
-    n1.returns()
+    n1.returns(spare)
     n3.stop(disk)
     n1.pve.free_image(spare)
+
+
+def node_reboots(n1, n2, _, __):
+    """The guest needs longer to shut down than `down --unmount` would wait for it."""
+    disk = n1.pve.alloc_image(102, 'raw', None, 4096)
+    n1.pve.activate_volume(disk)
+    path = n1.pve.path(disk)
+    n1.node.run(['systemd-run', '--unit=pve-guests', '-p', 'KillMode=mixed', 'sh', '-c',
+                 f'exec 3<>{path}; trap "sleep 15; echo last >&3; sync {path}; exit" TERM; '
+                 'touch /run/open; sleep 1d & wait'])
+    n1.node.run('until [ -e /run/open ]; do sleep 1; done')
+    n1.node.reboot(120)
+    n1.boot()
+    n1.pve.activate_volume(disk)
+    expect("the guest's last write", n1.node.run(f'head -c 4 {path}').out, 'last')
+    _pool.await_ok(n1.node.lab, n1.node)
+    n2.pve.free_image(disk)
 
 
 def snapshot_and_rollback(n1, n2, _, disk):
@@ -165,7 +182,7 @@ def no_majority(n1, n2, n3, _):
     n1.pve.free_image(disk)
 
 
-STORIES = migrate, node_dies, snapshot_and_rollback, container, template, no_majority
+STORIES = migrate, node_dies, node_reboots, snapshot_and_rollback, container, template, no_majority
 
 
 def run(lab):
