@@ -275,19 +275,29 @@ static void verify_all(void)
 	must(!verify_whole(0)->differ, "what was mended differs again");
 }
 
-/* A pool's client that has long missed the leader fails reads at once, until it has dialled. */
+/* A client that has long missed the leader fails reads at once, until it has dialled. */
+static bool fails_reads(struct node *n)
+{
+	u64 look = sim.set.params.look_ns, since = ini_of(n)->read.blind_since;
+
+	return n->is_client && look && since && node_now(n) > since + look / 2;
+}
+
 static bool readers_are_back(void)
 {
-	u64 look = sim.set.params.look_ns;
 	struct node *n;
 
 	for_each_machine(n) {
-		struct node *front = front_of(n);
-		u64 since = ini_of(front)->read.blind_since;
-
-		if (node_counts(n) && node_in_pool(front) && front->is_client && look && since &&
-		    node_now(front) > since + look / 2)
+		if (!node_counts(n))
+			continue;
+		if (node_in_pool(front_of(n)) && fails_reads(front_of(n)))
 			return false;
+		for (u32 shard = 1; shard <= sim.set.shards; shard++) {
+			struct node *client = initiator_at(shard, n->slot);
+
+			if (!ini_of(client)->forward.asleep && fails_reads(client))
+				return false;
+		}
 	}
 	return true;
 }
