@@ -99,7 +99,7 @@ REPLICA_TEST(health_majority, "that no majority answers is reported once, and wh
 	world_crash(W2);
 	world_crash(W3);
 	pass(20000);
-	check(away(W1, 2) && away(W1, 3) && !raftblk_replica_has_majority(&W1->rep, now));
+	check(away(W1, 2) && away(W1, 3) && !raft_has_majority(&W1->rep.raft, now));
 	check(events(W1, RAFTBLK_EVENT_MAJORITY_LOST) == 1);
 	check(!events(W1, RAFTBLK_EVENT_MAJORITY_BACK));
 	heard = max(W1->ckpt[0].heard_at, W1->ckpt[1].heard_at) - W1->rep.health.clock;

@@ -453,6 +453,8 @@ void raft_quiet_end(struct raft *r, u64 now, bool wait);
 
 /* Has this leader heard from a majority within the last election time? */
 bool raft_has_quorum(const struct raft *r, u64 now);
+/* Does a majority answer, as far as this member knows? */
+bool raft_has_majority(const struct raft *r, u64 now);
 
 /* Is this member leader, with an entry of its term committed?  Only then can it answer reads. */
 bool raft_leads(const struct raft *r);

@@ -223,6 +223,15 @@ bool raft_has_quorum(const struct raft *r, u64 now)
 	return raftblk_config_quorum(&r->config, mask);
 }
 
+/* A leader knows who answers it.  Others assume that a leader they hear from has a majority. */
+bool raft_has_majority(const struct raft *r, u64 now)
+{
+	if (r->quiet.on)
+		return true;
+	return r->role == RAFT_LEADER ? raft_has_quorum(r, now) :
+	       r->leader && now < r->election.heard_leader_at + 2 * r->params.election_ns;
+}
+
 void raft_lead_probe(struct raft_peer *p, u64 next)
 {
 	p->progress = RAFT_PROBE;

@@ -513,9 +513,6 @@ void raftblk_replica_relieve(struct raftblk_replica *rep, bool all);
 void raftblk_replica_progress(const struct raftblk_replica *rep, u64 now,
 			      struct raftblk_catchup_progress *p);
 
-/* Does a majority answer, as far as this member knows? */
-bool raftblk_replica_has_majority(const struct raftblk_replica *rep, u64 now);
-
 /* Gather the facts for raftblk_judge().  Member i is raft.config.member[i]. */
 void raftblk_replica_facts(const struct raftblk_replica *rep, u64 now, struct raftblk_facts *f);
 

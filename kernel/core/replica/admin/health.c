@@ -56,17 +56,6 @@ static struct raftblk_member_health *health_get(struct raftblk_replica *rep, u32
 	return h;
 }
 
-/* A leader knows who answers it.  Others assume that a leader they hear from has a majority. */
-bool raftblk_replica_has_majority(const struct raftblk_replica *rep, u64 now)
-{
-	const struct raft *r = &rep->raft;
-
-	if (r->quiet.on)
-		return true;
-	return r->role == RAFT_LEADER ? raft_has_quorum(r, now) :
-	       r->leader && now < r->election.heard_leader_at + 2 * r->params.election_ns;
-}
-
 /* ---- who answers ---- */
 
 /*
@@ -127,7 +116,7 @@ static void tell_majority(struct raftblk_replica *rep)
 {
 	struct raftblk_health *all = &rep->health;
 
-	if (raftblk_replica_has_majority(rep, rep->now)) {
+	if (raft_has_majority(&rep->raft, rep->now)) {
 		if (all->lost_at)
 			raftblk_replica_event(rep, RAFTBLK_EVENT_MAJORITY_BACK, 0,
 					      ms_of(rep->now - all->lost_at));
@@ -202,7 +191,7 @@ static bool look_at_members(struct raftblk_replica *rep)
 {
 	const struct raft *r = &rep->raft;
 	bool leads = r->role == RAFT_LEADER;
-	bool led = !leads && raftblk_replica_has_majority(rep, rep->now);
+	bool led = !leads && raft_has_majority(r, rep->now);
 	bool news = false;
 	u32 i, unheard = 0;
 
@@ -375,7 +364,7 @@ static void report_decode(struct raftblk_replica *rep, const struct raftblk_msg 
 		if (other && (le32_to_cpu(w[i].flags) & RAFTBLK_HEALTH_FOLLOWED))
 			h->follows = other->id;
 	}
-	if (!raftblk_replica_has_majority(rep, rep->now)) {
+	if (!raft_has_majority(&rep->raft, rep->now)) {
 		set_incomplete(rep, h, le32_to_cpu(w->flags) & RAFTBLK_HEALTH_INCOMPLETE);
 		progress_decode(&h->progress, w);
 	}

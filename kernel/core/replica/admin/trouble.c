@@ -257,7 +257,7 @@ void raftblk_replica_facts(const struct raftblk_replica *rep, u64 now, struct ra
 	f->superseded = r->recall.superseded;
 	f->fenced = rep->ini.owner.fenced;
 	f->disk_hangs = r->stuck.disk;
-	f->quorum = raftblk_replica_has_majority(rep, now);
+	f->quorum = raft_has_majority(r, now);
 	f->far_leader = f->quorum ? 0 : far_leader(rep);
 	f->waits_for_data = raft_waits_for_data(r, now);
 	f->leaders_lost = leaders_lost(rep);

@@ -13,11 +13,13 @@
 
 /* ---- the follower ---- */
 
+/* A learner never stands for election, so it keeps a leader that it no longer hears. */
 static bool follows(const struct raftblk_replica *rep)
 {
 	const struct raft *r = &rep->raft;
 
 	return raftblk_replica_forwards(rep) && r->role == RAFT_FOLLOWER && r->leader &&
+	       raft_has_majority(r, rep->now) &&
 	       !rep->ini.roster.stale && !raftblk_copy_is_unfit(rep);
 }
 
