@@ -46,6 +46,7 @@ static int job_removed(sd_bus_message *m, void *data, sd_bus_error *error)
 
 static int job_answered(sd_bus_message *m, void *data, sd_bus_error *error)
 {
+	const sd_bus_error *answer = sd_bus_message_get_error(m);
 	struct job *job = data;
 	struct jobs *j = job->all;
 	const char *path;
@@ -59,6 +60,7 @@ static int job_answered(sd_bus_message *m, void *data, sd_bus_error *error)
 		j->lost = true;		/* then the error comes from the library */
 	} else if (!j->refused[0]) {
 		snprintf(j->refused, sizeof(j->refused), "%s", job->unit);
+		snprintf(j->why, sizeof(j->why), "%s", answer && answer->message ? answer->message : "");
 	}
 	return 0;
 }

@@ -12,7 +12,7 @@
  * @first: the list of the jobs
  * @lost: systemd could not be reached, or has closed the connection, as it does when it is upgraded
  * @canceled: somebody has replaced one of the jobs, such as a stop with a start
- * @refused: the first unit for which systemd has refused a job, or ""
+ * @refused: the first unit for which systemd has refused a job, or ""; @why: its reason
  * @result: how the first job has ended, such as "done" or "canceled"; "" if it has not
  * @failed: gets the name of each unit that has failed, and @data; see jobs_list_failed()
  */
@@ -20,7 +20,7 @@ struct jobs {
 	struct sd_bus *bus;
 	struct job *first;
 	bool lost, canceled;
-	char refused[256], result[32];
+	char refused[256], why[256], result[32];
 	void (*failed)(const char *unit, void *data);
 	void *data;
 };

@@ -134,6 +134,9 @@ static void start_ended(struct daemon *d)
 		d->v.unmounted = true;
 	else
 		d->v.broken |= !d->started;
+	/* systemd tells the reason only to its caller, and not to the journal. */
+	if (j->refused[0])
+		daemon_say(d, "systemd refuses to start %s: %s", j->refused, j->why);
 	if (strcmp(j->refused, d->s.unit.target))
 		strcpy(d->culprit, j->refused);
 	jobs_end(&d->jobs);

@@ -48,5 +48,6 @@ def run(lab):
     lab.say('its unit is missing')
     n1.run('rm /etc/systemd/system/app.service; raftblk service resume vol0', timeout=120)
     lab.wait(lambda: 'app.service failed at' in says(n1), 20, 'the failure', every=1)
+    n1.run('journalctl -u raftblk-service@vol0 | grep "refuses to start app.service: .*not found"')
     n1.raftblk('service', 'remove', 'vol0', timeout=90)
     finish(lab)
