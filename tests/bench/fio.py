@@ -75,6 +75,9 @@ WORKLOADS = [
              many=1 / 40, usual=False),
     Workload('mixed-qd32', '4 KiB, 70 % reads, 30 % writes, QD 32',
              'rw=randrw rwmixread=70 bs=4k iodepth=32 unified_rw_reporting=1', usual=False),
+    Workload('mixed-batch32', '4 KiB, 70 % reads, 32 at once',
+             'rw=randrw rwmixread=70 bs=4k iodepth=32 unified_rw_reporting=1 '
+             'iodepth_batch_submit=32 iodepth_batch_complete_min=32', usual=False),
 ]
 USUAL = [one.name for one in WORKLOADS if one.usual]
 # Each of these writes goes to another chunk of a thin pool.

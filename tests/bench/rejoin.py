@@ -27,7 +27,7 @@ def miss(system, device, size, offset):
 def measure(system, place, row, size, offset):
     """The figures of the member's disk, from the middle of the catch-up."""
     lab, away = system.lab, system.members[-1]
-    # Otherwise it would also fetch what the row before has written, and that is not scattered.
+    # Without a checkpoint, the member would also fetch the sequential writes of the previous row.
     lab.wait(lambda: (state := system.status(away))['checkpoint'] == state['last'], 60,
              'a checkpoint')
     away.raftblk('down', system.name, timeout=120)
@@ -47,12 +47,10 @@ def measure(system, place, row, size, offset):
         system.wait_level()
         if gauge.read().written - window.end.written < BEGUN * WORKLOAD.bytes:
             raise ValueError('the catch-up has ended before its window')
-    fetched = system.status(away)['stats']['fetch_bytes'] / WORKLOAD.bytes
-    if not fetched:
+    if not system.status(away)['stats']['fetch_bytes']:
         raise ValueError('the member has got all from the log, without a catch-up')
     blocks = (window.end.written - window.begin.written) / WORKLOAD.bytes
-    return {'rate': blocks / (window.end.time - window.begin.time), **window.figures(blocks),
-            'fetched_per_missed': fetched / MISSED}
+    return {'rate': blocks / (window.end.time - window.begin.time), **window.figures(blocks)}
 
 
 def await_blocks(gauge, blocks):
