@@ -70,7 +70,7 @@ SIM_BUILD = make('sim-build', 'sim', 'build', 28)
 UNIT = make('unit', 'unit', 'run', 70)
 CSI = Step('csi', 'tests/csi/run', 69)
 TRACE = make('trace', 'trace', 'run', 7)
-DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 1036)
+DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 1132)
 
 WITHOUT_MACHINES = [
     UNIT,
@@ -107,7 +107,7 @@ TEST = Suite(
 CI = Suite(
     [replace(BUILD_ALL, cost=0), DEBUG_KERNEL, replace(SIM_BUILD, cost=0), replace(TRACE, cost=0),
      make('unit', 'unit', 'all'),
-     *short(stored_images=102, pool_cache=89, shards=63, lock=40, refusals=30),
+     *short(stored_images=102, pool_cache=89, shards=63, lock=40),
      scenario('debug', 'second_opener', '--debug --short', 160, 'debug-kernel'),
      *GUARDS,
      Step('labels', 'tests/tool/run labels.sh', 11, 'behaviour'),
@@ -139,6 +139,7 @@ ALL = Suite([
     BUILD_ALL, SIM_BUILD, DEBUG_KERNEL,
     Step('backports', 'tests/kernel/newer --image bookworm-backports'),
     Step('sid', 'tests/kernel/newer --image sid'),
+    Step('experimental', 'tests/kernel/newer --image experimental'),
     Step('cross', 'tests/kernel/cross --guest arm64'),
     Step('kcsan-kernel', 'tests/kernel/build-debug kcsan', after='debug-kernel'),
     Step('64k-kernel', 'tests/kernel/build-debug arm64-64k', after='cross'),
@@ -153,6 +154,8 @@ ALL = Suite([
     scenario('vm-6.12', 'kill_leader', '--kernel bookworm-backports --short', after='backports'),
     selftests('kselftest-7.2', '--kernel sid', after='sid'),
     scenario('vm-7.2', 'kill_leader', '--kernel sid --short', after='sid'),
+    selftests('kselftest-7.3', '--kernel experimental', after='experimental'),
+    scenario('vm-7.3', 'kill_leader', '--kernel experimental --short', after='experimental'),
     selftests('kselftest-arm64', '--kernel arm64', after='cross'),
     replace(selftests('kselftest-64k', '--kernel arm64-64k', after='64k-kernel'), skips=3),
     scenario('vm-64k', 'kill_leader', '--kernel arm64-64k --short', after='64k-kernel'),

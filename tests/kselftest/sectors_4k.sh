@@ -14,7 +14,7 @@ create vol "$dev" --block-size 4096 --log-size 8M --size 16M
 is "sectors of the device" "$(cat "/sys/block/${dev#/dev/}/queue/logical_block_size")" 4096
 is "and of the volume" "$(queue logical_block_size)" 4096
 is "where pieces may begin" "$(queue virt_boundary_mask)" "$(cat "/sys/block/${dev#/dev/}/queue/virt_boundary_mask")"
-check "that is not anywhere" test "$(queue virt_boundary_mask)" -ge 4095
+check "that is at a page" test "$(queue virt_boundary_mask)" -ge 4095
 noise $TMP/noise $((8 * MB))
 truncate -s "$(size)" $TMP/model
 

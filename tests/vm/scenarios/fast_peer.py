@@ -6,7 +6,7 @@ import os
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
-from _common import VOLUME, expect, form, up
+from _common import VOLUME, form, up
 from _keys import peer, reaching, stored
 
 LAB = {'nodes': 1, 'slow': 2}
@@ -88,9 +88,7 @@ def run(lab):
     node = form(lab, '8M')
     node.raftblk('down', VOLUME)
     up(node)            # in term 2
-    may_throttle = 'cpu' in node.run('mount -t cgroup2 none /sys/fs/cgroup && '
-                                     'cat /sys/fs/cgroup/cgroup.controllers').out.split()
-    expect('only the debug kernel cannot throttle', may_throttle or lab.kernel.debug)
+    node.run('mount -t cgroup2 none /sys/fs/cgroup')
     with reaching(node, node, stored(node).claim()) as member:
         args = peer.as_newcomer(member)
         control, data = connect(args, peer.CONTROL), connect(args, peer.DATA)
@@ -99,8 +97,7 @@ def run(lab):
             for _ in range(5):
                 control.send(peer.Message(peer.RECALL_REQ, life=control.life))
                 peer.answers(control)
-            if may_throttle:
-                stops_with_the_worker(node)
+            stops_with_the_worker(node)
         for bad, said in (append(12345), 'arrived damaged'), (bytes(96), 'an invalid message'):
             data.send(GOOD * 4 + bad)
             lab.wait(lambda said=said: said in node.console(), 60, f'the kernel to say: {said}')
@@ -109,4 +106,5 @@ def run(lab):
         before, _ = traffic(node)
         data.send((GOOD * 8)[:-1000])
         lab.wait(lambda: traffic(node)[0] > before + 7 * len(GOOD), 60, 'the messages')
+        lab.wait(lambda: not traffic(node)[1], 60, 'the member to read them')
         node.unload()

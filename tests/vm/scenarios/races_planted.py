@@ -22,7 +22,7 @@ WRONG = 'pass->copy->direct_begun.counter++;'
 
 
 def build_planted(lab):
-    """Compile one file anew, and link it with the other objects.  Return the module."""
+    """Rebuild the module with the planted race.  Return its path."""
     built = Path(paths.BUILD, 'module', lab.kernel.release)
     folder = Path(lab.state, 'planted')
     with open(built / '.lock', 'w', encoding='ascii') as lock:
