@@ -34,6 +34,7 @@ numbers() { find "./$DIR" -name '????.qcow2' -printf '%f\n' | sort | sed 's/^0*/
 
 mkdir "$DIR"
 refused "a list of nothing" 1 "has no backups" "$RAFTBLK" backups "$DIR"
+refused "a list by the volume's name" 1 "name the directory" "$RAFTBLK" backups tank/db
 refused "a restore of nothing" 1 "has no backups" "$RAFTBLK" restore "$DIR" tank/db
 fresh vol0 && day 1 && day 2 && day 3 && mv "$DIR" foreign && mkdir "$DIR"
 begin=$(date +%s)
@@ -192,7 +193,7 @@ reset && fresh vol0 && backup full
 check "the backup of a new volume deletes none of the old one" leaves 1 "$ALL 7"
 refused "a directory with two volumes" 1 "0006.qcow2 is of another volume.*Name the file" restore "$DIR"
 check "its list" "$RAFTBLK" backups "$DIR"
-says "Unlike 0007.qcow2, 0006.qcow2 is of another volume"
+says "The volume changes between 0006.qcow2 and 0007.qcow2"
 
 # ---- a chain of release 0.3 ----
 

@@ -131,7 +131,8 @@ int inventory_open(struct inventory *inv, const char *path)
 	*inv = (struct inventory){ .path = path };
 	inv->dir = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (inv->dir < 0)
-		return fail(errno == ENOENT ? REFUSED(NOT_FOUND) : code_of(errno), "%s: %m", path);
+		return fail(errno == ENOENT ? REFUSED(NOT_FOUND) : code_of(errno), "%s: %m%s", path,
+			    errno == ENOENT || errno == ENOTDIR ? "; name the directory that has the backups" : "");
 	ret = read_names(inv);
 	if (!ret)
 		read_files(inv);

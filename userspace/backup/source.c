@@ -28,8 +28,8 @@ static int get(const struct source *s, struct nl_volume **vol)
 		return nl_show(s->nl, s->name, vol);
 	*vol = pooled_find(s->nl, pool, s->target->name, true);
 	return *vol ? EXIT_OK : pooled_check_name(s->target->typed, EXIT_ERROR) ?:
-	       fail(REFUSED(NOT_UP), "no copy of %s is up on this machine; 'raftblk status %s' shows which "
-		    "machines have one", s->name, pool);
+	       fail(REFUSED(NOT_UP), "no copy of %s is up on this machine; check the name. 'raftblk status "
+		    "%s' lists the volumes, and which machines have a copy", s->name, pool);
 }
 
 static int get_again(const struct source *s, struct nl_volume **vol)

@@ -84,7 +84,8 @@ static void print_remarks(const struct inventory *inv)
 		if (!b->has_label)
 			continue;
 		if (before && !backup_same_volume(before, b))
-			printf("Unlike %s, %s " OTHER_VOLUME ".\n", b->file, before->file);
+			printf("The volume changes between %s and %s, as after a rollback, a rescue or a "
+			       "restore.\n", before->file, b->file);
 		before = b;
 	}
 }
@@ -96,7 +97,8 @@ static int judge(const struct inventory *inv)
 
 	fflush(stdout);
 	if (!inv->nr)
-		return fail(REFUSED(NOT_FOUND), "%s has no backups; they have names such as 0001.qcow2", inv->path);
+		return fail(REFUSED(NOT_FOUND), "%s has no backups; they have names such as 0001.qcow2. "
+			    "Subdirectories are not searched", inv->path);
 	inventory_for_each(b, inv)
 		broken += !!backup_obstacle(b);
 	return !broken ? EXIT_OK :

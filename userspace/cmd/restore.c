@@ -2,6 +2,7 @@
 /* restore: make a volume in a pool from a backup. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "../backup/restore.h"
@@ -45,7 +46,11 @@ static int restore_from(struct target *t, const struct args *a, const struct res
 	if (ret)
 		return ret;
 	tell_source(r, size);
-	return pooled_restore(t->pool, r, &v, &where, a->opt[OPT_FORCE]);
+	ret = pooled_restore(t->pool, r, &v, &where, a->opt[OPT_FORCE]);
+	if (!ret && strcmp(t->typed, l->name))
+		fprintf(stderr, "Backup timers, services and /etc/fstab that name %s do not cover %s. See \"Take "
+			"the old name\" in " DOCUMENTS "/backup.md.\n", l->name, t->typed);
+	return ret;
 }
 
 static int restore_pooled(struct target *t, const struct args *a)

@@ -37,10 +37,11 @@ enum unfit clone_unfit(const struct sight *s, const struct catalog *c, u32 machi
  * struct snapshot_purpose - what the command frees after the snapshot
  * @keep: all but so many of its series; 0 without a series
  * @rollback: the volume, whose blocks pass to the snapshot
+ * @hidden: the command deletes the snapshot again, so the user is not told of it
  */
 struct snapshot_purpose {
 	u32 keep;
-	bool rollback;
+	bool rollback, hidden;
 };
 
 /*

@@ -343,10 +343,10 @@ int snapshots_take(struct pool *p, struct pool_snapshot *snap, u32 nr,
 		ret = attempt(&at);
 		withdraw(&at);
 	} while (ret && at.setback[0] && attempts < ATTEMPTS && !signals_are_pending());
-	if (!ret)
+	if (!ret && !purpose.hidden)
 		for_each_snapshot(taken, &at)
 			tell_taken(p, taken);
-	else if (at.setback[0])
+	if (ret && at.setback[0])
 		refuse_after_attempts(&at);
 	fflush(stdout);
 	sigprocmask(SIG_SETMASK, &before, NULL);

@@ -153,7 +153,8 @@ static int fill_staging(struct restoration *r)
 	pooled_await_copies(r->p, &r->staging);
 	strcpy(r->snap.volume, r->staging.name);
 	/* As in a rollback, the volume's blocks pass to the snapshot. */
-	ret = snapshots_take(r->p, &r->snap, 1, (struct snapshot_purpose){ .rollback = true });
+	ret = snapshots_take(r->p, &r->snap, 1,
+			     (struct snapshot_purpose){ .rollback = true, .hidden = true });
 	if (!ret && memcmp(r->snap.group, r->staging.uuid, sizeof(r->snap.group)))
 		return refuse_gone(r);
 	r->filled = r->staging.state == VOLUME_READY;

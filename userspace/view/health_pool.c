@@ -98,8 +98,8 @@ static void tell_copy_fault(const struct view *v, struct health *h)
 void health_add_pool_replaces(char *text, const struct view *v, u32 away)
 {
 	if (v->vol->has.pool) {
-		add(text, "; the pool replaces a copy that stays away by itself, see 'raftblk status %s'",
-		    v->vol->pool);
+		add(text, "; the pool replaces a copy that stays away if another machine can take it, see "
+		    "'raftblk status %s'", v->vol->pool);
 	} else if (hweight32(away) == 1) {
 		add(text, "; if it is gone for good, ");
 		add_drain(text, v->vol, USER_TEXT(v->vol, member(v, first_of(away))->id));

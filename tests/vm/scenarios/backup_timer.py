@@ -44,7 +44,7 @@ rpc.mountd -N 2 -N 3 >/dev/null 2>&1; rpc.nfsd -N 3 --lease-time 15 --grace-time
 def mount(node):
     modprobe(node, 'nfsv4')
     server = node.lab.node(1).address
-    node.run(f'mkdir -p /backup && mount -i -t nfs4 -o vers=4.2,addr={server},'
+    node.run(f'mkdir -p /backup && mount -i -t nfs4 -o vers=4.1,addr={server},'
              f'clientaddr={node.address} {server}:/ /backup', timeout=120)
 
 
@@ -56,7 +56,8 @@ def enable(node):
         printf '[Timer]\nPersistent=true\nRandomizedDelaySec=0\nAccuracySec=1\n' \\
             >{folder}.timer.d/lab.conf
         touch /var/lib/systemd/timers/stamp-{UNIT}.timer
-        systemctl enable --now raftblk-backup@$(systemd-escape {DB}).timer''', timeout=120)
+        systemctl enable --now raftblk-backup@$(systemd-escape {DB}).timer
+        systemctl start raftblk-backup@$(systemd-escape {DB})''', timeout=120)
 
 
 def service(node):

@@ -41,7 +41,12 @@ def manual(lab, node):
            adapt=lambda command: f'{command} {ONE}' if 'restore' in command else command)
     equals_db(node, 'db2')
     node.run(f'raftblk snapshot delete {POOL}/db@monday {POOL}/wal@monday && '
-             f'raftblk delete {POOL}/wal && raftblk delete {POOL}/db2', timeout=300)
+             f'raftblk delete {POOL}/wal', timeout=300)
+    restored = node.run(f'md5sum <{attach(node, "db2")}', timeout=120).out
+    write(node, 2)
+    follow(lab, 'backup.md', 'Take the old name')
+    has_only(node, 'db')
+    expect('the data of db', node.run(f'md5sum <{attach(node, "db")}', timeout=120).out, restored)
 
 
 def last_step(_, node):
@@ -56,9 +61,11 @@ def last_step(_, node):
 
 def nearly_full(_, node):
     """From 80 % on, a thin pool takes no ordinary snapshot."""
+    type_on(node, f'raftblk backup {POOL}/db {DIR}')
     write(node, 34)
     type_on(node, f'raftblk backup {POOL}/db {DIR} --full --keep 1')
-    expect('the files', node.run(f'ls {DIR}').out.split(), ['0002.qcow2', '0002.qcow2.sha256'])
+    expect("the files, with the old volume's", node.run(f'cd {DIR}; ls *.qcow2').out.split(),
+           ['0001.qcow2', '0003.qcow2'])
     type_on(node, f'raftblk restore {DIR} {POOL}/{LONGEST} {ONE}')
     equals_db(node, LONGEST)
     type_on(node, f'raftblk status {POOL}', check=False)
