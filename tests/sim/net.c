@@ -191,8 +191,8 @@ static void packet_deliver(const struct packet *p)
 	}
 	notice_restart(to, from);
 	node_receive(to, p->from_id, p->bytes, p->len);
-	/* its connection is closed, and it makes another one */
-	if (is_superseded(from, to))
+	/* Its connection is closed, and it dials again.  A member that stops has read nothing. */
+	if (!to->stopping && is_superseded(from, to))
 		link_connected(link_of(from, to, true));
 }
 
