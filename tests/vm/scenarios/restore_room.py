@@ -44,7 +44,8 @@ def manual(lab, node):
              f'raftblk delete {POOL}/wal', timeout=300)
     restored = node.run(f'md5sum <{attach(node, "db2")}', timeout=120).out
     write(node, 2)
-    follow(lab, 'backup.md', 'Take the old name')
+    follow(lab, 'backup.md', 'Take the old name',
+           adapt=lambda command: command.replace('--from', '--copies 1 --from'))
     has_only(node, 'db')
     expect('the data of db', node.run(f'md5sum <{attach(node, "db")}', timeout=120).out, restored)
 
@@ -66,6 +67,8 @@ def nearly_full(_, node):
     type_on(node, f'raftblk backup {POOL}/db {DIR} --full --keep 1')
     expect("the files, with the old volume's", node.run(f'cd {DIR}; ls *.qcow2').out.split(),
            ['0001.qcow2', '0003.qcow2'])
+    refused(node, f'restore {DIR} {POOL}/db2 {ONE}', 'Name the file that you want', 1)
+    node.run(f'rm {DIR}/0001.*')
     type_on(node, f'raftblk restore {DIR} {POOL}/{LONGEST} {ONE}')
     equals_db(node, LONGEST)
     type_on(node, f'raftblk status {POOL}', check=False)
