@@ -63,7 +63,7 @@ static u32 takers(u32 keep, bool rollback)
 {
 	struct pool_snapshot next = { "db", "auto-2", .series = keep ? 4 : 0, .uuid = { 3 } };
 
-	if (order_snapshot(&c, &s, &next, (struct snapshot_purpose){ keep, rollback }))
+	if (order_snapshot(&c, &s, &next, (struct snapshot_purpose){ keep, rollback, false }))
 		return 0;
 	return c.record[--c.nr].snapshot.nr_takers;
 }
