@@ -27,11 +27,12 @@ def cost(lab, node, name):
     node.run(f'PATH=/hook:$PATH raftblk backup {POOL}/{name} /backup', timeout=600)
     took = lab.clock() - begun
     rows = [line.split() for line in node.run('cat /tmp/cost').out.splitlines()]
-    found = {what: max(int(row[1]) for row in rows if row[0] == f'{what}:')
-             for what in ('VmHWM', 'rchar', 'wchar')}
-    lab.say(f'{GIB[name]} GiB: {took:.1f} s, {found["VmHWM"]} KiB of memory, '
-            f'{found["rchar"] >> 20} MiB read, {found["wchar"] >> 20} MiB written')
-    expect('it has written the data', found['wchar'] > 256 << 20)
+    # The debug kernel does not count a process's I/O.
+    counted = ('VmHWM',) if lab.kernel.debug else ('VmHWM', 'rchar', 'wchar')
+    found = {what: max(int(row[1]) for row in rows if row[0] == f'{what}:') for what in counted}
+    found['stored'] = int(node.run('stat -c %s /backup/0001.qcow2').out)
+    lab.say(f'{GIB[name]} GiB: {took:.1f} s, {found}')
+    expect('it has written the data', found.get('wchar', found['stored']) > 256 << 20)
     return found
 
 
@@ -44,7 +45,7 @@ def run(lab):
                  'done >/tmp/cost\nexec /sbin/lvm "$@"\n')
     for name in GIB:
         fill(n1, name)
-    for _ in range(2):
+    for _ in range(lab.times(2, 1)):
         small, large = (cost(lab, n1, name) for name in GIB)
         for what in small:
             expect(f'{what} is at most a quarter more', large[what] <= 1.25 * small[what])
