@@ -31,12 +31,13 @@
 #define CHARGE_MAX	(RAFTBLK_ZERO_SECTORS << SECTOR_SHIFT)
 
 /*
- * Memory is reserved for this many writes, and for as many reads.  If only a few writes could run
- * at a time, swapping to the volume might free memory more slowly than it is needed.  Reads have a
- * reserve of their own.  A disk that hangs may hold them for a long time, and in a common reserve,
- * they would leave no memory for writes.
+ * Memory is reserved for this many requests.  If only a few writes could run at a time, swapping to
+ * the volume might free memory more slowly than it is needed.  Reads free no memory, so fewer are
+ * enough.  They have a reserve of their own.  A disk that hangs may hold them for a long time, and
+ * in a common reserve, they would leave no memory for writes.
  */
-#define REQUEST_RESERVE	128
+#define WRITE_RESERVE	128
+#define READ_RESERVE	64
 
 void raftblk_blk_hurry(struct raftblk_group *grp)
 {
@@ -503,7 +504,7 @@ int raftblk_gendisk_requests_init(struct raftblk_gendisk *d, const struct raftbl
 	if (err)
 		return err;
 	for (i = 0; i < ARRAY_SIZE(d->requests) && !err; i++)
-		err = bioset_init(&d->requests[i], REQUEST_RESERVE,
+		err = bioset_init(&d->requests[i], i == WRITE ? WRITE_RESERVE : READ_RESERVE,
 				  offsetof(struct raftblk_blk_req, clone), 0);
 	if (err)
 		raftblk_gendisk_requests_exit(d);
