@@ -190,7 +190,8 @@ u32 raftblk_places_set(struct raftblk_places *p, u32 unit, u32 slot)
 
 /*
  * The map itself serves as the list of the slots that are taken.  As many slots are left as there
- * are spare ones, or more if two units share a slot.
+ * are spare ones, or more if two units share a slot.  A unit that has never moved takes its slot
+ * without a mark, so that the tool leaves unused pages of the map untouched.
  */
 bool raftblk_places_spares(struct raftblk_places *p, u32 *spare)
 {
@@ -201,16 +202,17 @@ bool raftblk_places_spares(struct raftblk_places *p, u32 *spare)
 		slot = raftblk_places_slot(p, i) - 1;
 		if (slot < spares)
 			taken[slot] = true;
-		else
+		else if (p->slot[i] & RAFTBLK_PLACE_SLOT)
 			p->slot[slot - spares] |= PLACE_TAKEN;
 	}
 	for (i = 0; i < spares; i++)
 		if (!taken[i])
 			spare[nr++] = 1 + i;
 	for (i = 0; i < p->area.units; i++) {
-		if (!(p->slot[i] & PLACE_TAKEN) && nr++ < spares)
+		if (p->slot[i] & PLACE_TAKEN)
+			p->slot[i] &= ~PLACE_TAKEN;
+		else if (p->slot[i] & RAFTBLK_PLACE_SLOT && nr++ < spares)
 			spare[nr - 1] = spares + 1 + i;
-		p->slot[i] &= ~PLACE_TAKEN;
 	}
 	return nr == spares;
 }
