@@ -146,6 +146,12 @@ void inventory_close(struct inventory *inv)
 	free(inv->backup);
 }
 
+int inventory_refuse_empty(const struct inventory *inv)
+{
+	return fail(REFUSED(NOT_FOUND), "%s has no backups; they have names such as 0001.qcow2. "
+		    "Subdirectories are not searched", inv->path);
+}
+
 /* ---- questions ---- */
 
 struct backup *inventory_find(const struct inventory *inv, const char *file)

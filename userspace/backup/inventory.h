@@ -49,6 +49,9 @@ int inventory_open(struct inventory *inv, const char *path);
 void inventory_close(struct inventory *inv);
 #define __inventory_close	__attribute__((cleanup(inventory_close)))
 
+/* Say that the directory has no backups, and return the exit code. */
+int inventory_refuse_empty(const struct inventory *inv);
+
 /* The backup with the name @file, or NULL */
 struct backup *inventory_find(const struct inventory *inv, const char *file);
 

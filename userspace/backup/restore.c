@@ -14,7 +14,7 @@
 static int find_last(struct restore *r)
 {
 	if (!r->inv.nr)
-		return fail(REFUSED(NOT_FOUND), "%s has no backups; they have names such as 0001.qcow2", r->dir);
+		return inventory_refuse_empty(&r->inv);
 	r->top = &r->inv.backup[r->inv.nr - 1];
 	for (u32 i = r->inv.nr; i--;) {
 		const struct backup *b = &r->inv.backup[i];

@@ -97,8 +97,7 @@ static int judge(const struct inventory *inv)
 
 	fflush(stdout);
 	if (!inv->nr)
-		return fail(REFUSED(NOT_FOUND), "%s has no backups; they have names such as 0001.qcow2. "
-			    "Subdirectories are not searched", inv->path);
+		return inventory_refuse_empty(inv);
 	inventory_for_each(b, inv)
 		broken += !!backup_obstacle(b);
 	return !broken ? EXIT_OK :
