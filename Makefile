@@ -142,7 +142,8 @@ bench-speed: deps all		## beside md and DRBD, on disks like real ones; ROUNDS=3 
 
 bench-cost: deps all		## instructions, beside md, md over WireGuard and shards
 	@tests/bench/profile --lower disk --system "encrypted3 shards3 md md-wg" --requests 1000 \
-		--top 0 --workload "randwrite-qd1 randwrite-batch8 randwrite-batch32 seqwrite-1m mixed-batch32" \
+		--top 0 --workload "randwrite-qd1 randwrite-batch8 randwrite-batch32 seqwrite-1m \
+		mixed-qd32 mixed-batch32" \
 		--only shards3 randwrite-qd1 --only md-wg "randwrite-qd1 randwrite-batch8"
 
 bench-pool: deps all		## a pool's volume beside a plain one
