@@ -3,7 +3,6 @@
 
 import contextlib
 import functools
-import json
 import os
 import shutil
 import subprocess
@@ -12,6 +11,7 @@ import time
 import unittest
 
 from client import TOP, Client, our_files
+from fake_state import FakeState
 
 BUILD = os.environ.get('O', f'{TOP}/build')
 FAKED = ('raftblk', 'mount', 'umount', 'findmnt', 'resize2fs', 'xfs_growfs')
@@ -26,7 +26,7 @@ def wait(condition):
         time.sleep(0.02)
 
 
-class Machine:
+class Machine(FakeState):
     def __init__(self, stack):
         # The volumes need O_DIRECT, which /tmp may lack.  A socket needs a short path.
         self.home = os.path.realpath(stack.enter_context(tempfile.TemporaryDirectory(dir=BUILD)))
@@ -63,21 +63,6 @@ class Machine:
         self.store(EMPTY)
         if not self.driver:
             self.start()
-
-    def store(self, state):
-        with open(f'{self.home}/state', 'w', encoding='utf-8') as out:
-            json.dump(state, out)
-
-    @property
-    def state(self):
-        with open(f'{self.home}/state', encoding='utf-8') as source:
-            return json.load(source)
-
-    @contextlib.contextmanager
-    def changed(self):
-        state = self.state
-        yield state
-        self.store(state)
 
     def file_of(self, volume):
         return f'{self.home}/{volume.partition("/")[2]}.img'

@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0
 """The real plugin under perl -T, with stand-ins for Proxmox and for the tool."""
 
-import contextlib
-import json
 import os
 import subprocess
 import tempfile
 import unittest
 
+from fake_state import FakeState
 from storage import DAEMON, HERE, ID, Storage, dies, install
 
 MIB = 1 << 20
@@ -19,7 +18,7 @@ def machine(number, size=100 * MIB, used=0, **more):
             **more}
 
 
-class Plugin(unittest.TestCase):
+class Plugin(FakeState, unittest.TestCase):
     """Each case begins with one disk."""
 
     def setUp(self):
@@ -36,21 +35,6 @@ class Plugin(unittest.TestCase):
                            path=self.home, devices=self.home)
         self.addCleanup(lambda: self.assertEqual(self.pve.warnings, []))
         self.assertEqual(self.pve.alloc_image(100, 'raw', None, 8192), DISK)
-
-    def store(self, state):
-        with open(f'{self.home}/state', 'w', encoding='utf-8') as out:
-            json.dump(state, out)
-
-    @property
-    def state(self):
-        with open(f'{self.home}/state', encoding='utf-8') as source:
-            return json.load(source)
-
-    @contextlib.contextmanager
-    def changed(self):
-        state = self.state
-        yield state
-        self.store(state)
 
     def fails(self, words, cause, acts=False):
         with self.changed() as state:

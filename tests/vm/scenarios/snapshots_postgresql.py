@@ -49,6 +49,28 @@ def committed(counter):
     return max(map(int, counter.out.splitlines(keepends=True)[:-1]), default=0)
 
 
+def snapshot_under_load(lab, node):
+    """Take @busy.  Return how many transactions had committed before it, and after it."""
+    counter = node.spawn(COUNT)
+    node.spawn(CHECKPOINTS)
+    lab.wait(lambda: committed(counter) > 50, 300, 'some transactions', every=1)
+    before = committed(counter)
+    lab.say(snapshot(node, 'create', 'db@busy', 'wal@busy').out.strip())
+    after = committed(counter)
+    lab.wait(lambda: committed(counter) > after + 10, 120, 'later transactions', every=1)
+    return before, after
+
+
+def check_rows(lab, node, before, after):
+    """PostgreSQL starts from what is mounted, and has the rows of the snapshot's time."""
+    node.run(AS_POSTGRES + START, timeout=600)
+    count, highest = map(int, sql(node, 'SELECT count(*), max(n) FROM noted').split('|'))
+    lab.say(f'{before} transactions had committed before the snapshot, and the copy has {count}')
+    expect('rows without a gap', count, highest)
+    expect('it is of the time of the snapshot', before <= count <= after + 10)
+    stop(node)
+
+
 def check_timer(lab, node):
     follow(lab, PAGE, 'On a schedule')
     node.run(f'systemctl is-active raftblk-snapshot@{POOL}-db.timer')
@@ -61,22 +83,11 @@ def run(lab):
     n1 = lab.node(1)
     _pool.form_with_systemd(lab, n1)
     install(n1)
-    counter = n1.spawn(COUNT)
-    n1.spawn(CHECKPOINTS)
-    lab.wait(lambda: committed(counter) > 50, 300, 'some transactions', every=1)
-    before = committed(counter)
-    lab.say(snapshot(n1, 'create', 'db@busy', 'wal@busy').out.strip())
-    after = committed(counter)
-    lab.wait(lambda: committed(counter) > after + 10, 120, 'later transactions', every=1)
+    before, after = snapshot_under_load(lab, n1)
     stop(n1)
     for name in 'db', 'wal':
         clone(n1, f'{name}2', f'{name}@busy', '--copies', '1')
         attach(n1, f'{name}2')
     mount(n1, 'db2', 'wal2')
-    n1.run(AS_POSTGRES + START, timeout=600)
-    count, highest = map(int, sql(n1, 'SELECT count(*), max(n) FROM noted').split('|'))
-    lab.say(f'{before} transactions had committed before the snapshot, and the clone has {count}')
-    expect('rows without a gap', count, highest)
-    expect('it is of the time of the command', before <= count <= after + 10)
-    stop(n1)
+    check_rows(lab, n1, before, after)
     check_timer(lab, n1)
