@@ -88,7 +88,7 @@ def late_entries(lab, volume):
     """Heartbeats reach n3, and entries do not.  It may refuse after a lag of ten seconds."""
     n1, _, n3 = lab
     give(lab, n3)
-    hook = after_lvm(n3, 'lvs', 'touch /tmp/begun')
+    hook = after_lvm(n3, 'fullreport', 'touch /tmp/begun')
     with held_open(n1):
         lab.net.mtu(1, 3, 1200)
         volume.write(2 * MIB, 65536)
