@@ -375,6 +375,8 @@ static void begin(struct event *ev)
 void backup_forget(void)
 {
 	memset(note, 0, sizeof(note));
+	/* The backup in progress may have read the old data, and writes its note later. */
+	job.before.generation = 0;
 }
 
 void backup_start(void)
