@@ -18,6 +18,8 @@ THIN = f'{GROUP}-{POOL}--thin'
 FAILED_SAYS = (r'^device-mapper: (thin|space map|block manager|transaction manager)',
                r'I/O error.* dev (dm-|vda)', r'^raftblk.*: this copy has stopped',
                r'^raftblk.*: \w+ on /dev/\S+ failed: error', r'thin pool')
+# LVM's own unit reads the torn text at the shutdown and at the boot.
+TORN_SAYS = r'^lvm\[\d+\]: +WARNING: .* /dev/vda\b'
 
 
 def thin_state(node):
@@ -130,7 +132,7 @@ def advise_no_repair(lab, node):
 
 def run(lab):
     n1 = lab.node(1)
-    lab.allow(*FAILED_SAYS)
+    lab.allow(*FAILED_SAYS, TORN_SAYS)
     _pool.form_with_systemd(lab, n1)
     lab.say(n1.run('lvm version | head -1; lvmconfig --type full global/thin_check_options').out)
     # A copy would be suspect after the repair, and `up` would fail for that.
