@@ -53,6 +53,16 @@ def check_discard(lab, node, device):
     zeros(node, device)
 
 
+def check_zeroing(lab, node):
+    """performance.md advises this command, so that later writes need no new chunks."""
+    create(node, 'zeroed', '--size', f'{STREAM}M', *ONE)
+    device, before = attach(node, 'zeroed'), used(node)
+    node.run(f'blkdiscard -z {device}')
+    lab.wait(lambda: used(node) >= before + STREAM, 60, 'the volume to take its size', every=1)
+    zeros(node, device)
+    node.raftblk('delete', f'{POOL}/zeroed', '--yes', timeout=300)
+
+
 def cut_power(lab, node, keep):
     """One stream goes on, while the units of another one are switched and discarded in turn."""
     device = attach(node, 'db')
@@ -87,6 +97,7 @@ def run(lab):
     expect('MiB that the growth has taken', used(n1) - before < 2)
     oracle.verify(n1)
     check_discard(lab, n1, device)
+    check_zeroing(lab, n1)
     for keep in range(1, 1 + lab.times(3, 1)):
         lab.say('the power fails')
         cut_power(lab, n1, keep)
