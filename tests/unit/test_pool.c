@@ -167,17 +167,23 @@ REPLICA_TEST(pool_old_wish, "a wish from before the newest open does not show a 
 	check(raftblk_fence_begin(&W1->rep, &c) == -EAGAIN);
 }
 
-REPLICA_TEST(pool_open_inherited, "a member's late open is not granted after its right has moved")
+static void start_shared(void)
 {
 	static struct raftblk_change share;
-	struct raftblk_msg_wish open = { .kind = RAFTBLK_WISH_OPEN, .nonce = 7 };
-	struct raftblk_msg_wish inherit = { .kind = RAFTBLK_WISH_INHERIT, .nonce = 7 };
-	const struct raftblk_writers *table = &W1->rep.track.writers;
 
 	start_copies(3);
 	share = (struct raftblk_change){ .kind = RAFTBLK_CHANGE_SHARE, .shared = true };
 	check(!change_now(W1, &share));
 	pass(2000);
+}
+
+REPLICA_TEST(pool_open_inherited, "a member's late open is not granted after its right has moved")
+{
+	struct raftblk_msg_wish open = { .kind = RAFTBLK_WISH_OPEN, .nonce = 7 };
+	struct raftblk_msg_wish inherit = { .kind = RAFTBLK_WISH_INHERIT, .nonce = 7 };
+	const struct raftblk_writers *table = &W1->rep.track.writers;
+
+	start_shared();
 	check(!raftblk_wish_grant(&W1->rep, 2, &open));
 	inherit.version = raftblk_writers_find(table, 2)->version;
 	check(!raftblk_wish_grant(&W1->rep, RAFTBLK_MACHINE_IDS + 2, &inherit));
@@ -187,4 +193,35 @@ REPLICA_TEST(pool_open_inherited, "a member's late open is not granted after its
 	open.nonce++;
 	check(!raftblk_wish_grant(&W1->rep, 2, &open));
 	check(raftblk_writer_writes(raftblk_writers_find(table, 2)));
+}
+
+static void hear_writer(u32 node, u64 nonce, bool holding)
+{
+	struct raftblk_msg m = { .type = RAFTBLK_MSG_WISH, .from = node };
+
+	m.wish = (struct raftblk_msg_wish){ .nonce = nonce, .holding = holding };
+	raftblk_receive_wish(&W1->rep, 0, &m);
+}
+
+REPLICA_TEST(pool_old_client, "a member keeps its right while an older client claims the device")
+{
+	struct raftblk_msg_wish open = { .kind = RAFTBLK_WISH_OPEN, .nonce = 5 };
+	struct raftblk_msg_wish inherit = { .kind = RAFTBLK_WISH_INHERIT, .nonce = 7 };
+	const struct raftblk_writers *table = &W1->rep.track.writers;
+	const u32 client = RAFTBLK_MACHINE_IDS + 2;
+
+	start_shared();
+	check(!raftblk_wish_grant(&W1->rep, client, &open));
+	open.nonce = 7;
+	check(!raftblk_wish_grant(&W1->rep, 2, &open));
+	inherit.version = raftblk_writers_find(table, 2)->version;
+	hear_writer(client, 5, true);
+	hear_writer(2, 7, true);
+	check(raftblk_wish_grant(&W1->rep, client, &inherit) == -EAGAIN);
+	check(raftblk_writer_writes(raftblk_writers_find(table, 2)));
+
+	hear_writer(client, 5, false);
+	check(!raftblk_wish_grant(&W1->rep, client, &inherit));
+	check(raftblk_writers_find(table, client)->nonce == 7);
+	check(!raftblk_writer_writes(raftblk_writers_find(table, 2)));
 }
