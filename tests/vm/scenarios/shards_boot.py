@@ -38,6 +38,7 @@ def run(lab):
     check_units(n1)
 
     lab.say('it reboots, and a disk of the group is dead')
+    lab.allow(r"^lvm\[\d+\]: +WARNING: (Couldn't find device|VG \S+ is missing PV)")
     n1.run(f'lvm vgextend {_shards.GROUP} /dev/vdb && blkdiscard --force --zeroout /dev/vdb',
            timeout=120)
     n1.reboot(120)
