@@ -135,6 +135,16 @@ def in_parts(name, target, seeds):
             for first in range(1, seeds, 2000)]
 
 
+def on_stock_kernel(name):
+    """The 20 seeds of pool_faults take hours, so they run in parts too."""
+    whole = scenario('vm', name)
+    if name != 'pool_faults':
+        return [whole]
+    return [replace(whole, name=f'{whole.name}/{first}',
+                    command=f'SEEDS={first}..{first + 1} {whole.command}')
+            for first in range(1, 20, 2)]
+
+
 ALL = Suite([
     BUILD_ALL, SIM_BUILD, DEBUG_KERNEL,
     Step('backports', 'tests/kernel/newer --image bookworm-backports'),
@@ -144,7 +154,7 @@ ALL = Suite([
     Step('kcsan-kernel', 'tests/kernel/build-debug kcsan', after='debug-kernel'),
     Step('64k-kernel', 'tests/kernel/build-debug arm64-64k', after='cross'),
     selftests('kselftest'),
-    *(scenario('vm', name) for name in scenarios('STOCK')),
+    *(step for name in scenarios('STOCK') for step in on_stock_kernel(name)),
     replace(selftests('kselftest-debug', '--debug', after='debug-kernel'), skips=3),
     *(scenario('debug', name, '--debug', after='debug-kernel') for name in scenarios('DEBUG')),
     replace(selftests('kselftest-kcsan', '--kernel kcsan', after='kcsan-kernel'), skips=2),
