@@ -362,6 +362,9 @@ static void begin(struct event *ev)
 
 	if (sim.healing)
 		return;
+	/* The question for the read index would keep the group from going quiet. */
+	if (sim.now < sim.rest_until)
+		return end();
 	job.node = random_member(group);
 	job.committed = check_committed(group);
 	if (!job.node || !job.node->super.data_sectors || !ask_read_index(group)) {
