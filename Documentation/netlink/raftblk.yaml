@@ -2413,7 +2413,9 @@ operations:
     -
       name: member-list
       value: 14
-      doc: Ask the leader of a shard, or of a volume in a pool, for the committed members.
+      doc: >-
+        Ask the leader of a shard, or of a volume in a pool, for the committed members.  If they show
+        that this machine's copy has left, that copy stops as a removed member.
       attribute-set: change
       flags: [admin-perm]
       do:

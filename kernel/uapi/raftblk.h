@@ -742,7 +742,8 @@ enum raftblk_a_change {
  * @RAFTBLK_CMD_UNFENCE: Lift a fence, if there is one. A fence that is set meanwhile
  *	stays. With shards, the root comes last.
  * @RAFTBLK_CMD_MEMBER_LIST: Ask the leader of a shard, or of a volume in a pool, for the
- *	committed members.
+ *	committed members. If they show that this machine's copy has left, that copy stops as a
+ *	removed member.
  * @RAFTBLK_CMD_CHANGE: Take any other change to the leader, such as a new size, a setting
  *	or a new key.
  */

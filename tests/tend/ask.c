@@ -69,14 +69,29 @@ static void describe(struct raftblk_config *config, const struct sight_group *g,
 		};
 }
 
-REPLACE(int, ask_members_of, struct nl *nl, const struct group *group,
-	struct raftblk_config *config)
+static int list_members(struct volume *v, struct raftblk_config *config)
 {
 	struct sight_group g = { 0 };
 
 	process_step();
-	describe(config, &g, group_list(volume_of(group->uuid), current->node, &g));
-	return module_answer(nl, config->next_id ? 0 : -ETIMEDOUT);
+	describe(config, &g, group_list(v, current->node, &g));
+	return config->next_id ? 0 : -ETIMEDOUT;
+}
+
+/* The module asks this one, so its own copy hears the answer. */
+REPLACE(int, ask_members_of, struct nl *nl, const struct group *group,
+	struct raftblk_config *config)
+{
+	struct volume *v = volume_of(group->uuid);
+	struct replica *copy = &current->node->copy[v->nr];
+	int err = list_members(v, config);
+
+	if (!err && copy->state == COPY_UP && raftblk_config_has_left(config, copy->member)) {
+		trace("v%u: n%u hears from the leader that it has left", v->nr, current->node->id);
+		count.told_by_leader++;
+		copy->state = COPY_LEFT;
+	}
+	return module_answer(nl, err);
 }
 
 static int admit(struct volume *v, u32 replaces, u32 *id, struct raftblk_config *config)
@@ -96,7 +111,7 @@ REPLACE(int, ask_join_group, struct nl *nl, const struct group *group, struct jo
 	struct raftblk_super *s, bool look)
 {
 	struct volume *v = volume_of(group->uuid);
-	int err = look ? ask_members_of(nl, group, &join->config) :
+	int err = look ? list_members(v, &join->config) :
 			 admit(v, join->replaces, &s->node_id, &join->config);
 
 	join->layout.volume = v->size;

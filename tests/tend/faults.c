@@ -103,6 +103,17 @@ static void damage(void)
 	spoil_copy(n, any_volume());
 }
 
+/* The image has the volume's first member, which has left.  That knows none of the present ones. */
+static void set_back_to_founder(struct node *n, struct volume *v)
+{
+	if (!v->was_ready || v->from || n->gone || v->group.member[0].id == 1 || n->thin_failed ||
+	    n->thin_repaired)
+		return;
+	trace("v%u: n%u starts from an older image with a member that has left", v->nr, n->id);
+	node_power_off(n, a_while());
+	lv_bring_back(n, v);
+}
+
 /* The image has a copy from a time when a volume had no other. */
 static void set_back(void)
 {
@@ -111,7 +122,9 @@ static void set_back(void)
 	struct replica *copy = &n->copy[v->nr];
 	const struct sight_member *own = copy_member(v, n);
 
-	if (!v->was_ready || v->from || v->copies > 1 || n->gone || (own && v->group.nr > 1) ||
+	if (v->copies > 1)
+		return set_back_to_founder(n, v);
+	if (!v->was_ready || v->from || n->gone || (own && v->group.nr > 1) ||
 	    (!own && (copy->lv || v->group.member[0].id == 1)) || n->knows == 1U << n->nr)
 		return;
 	trace("v%u: n%u starts from an older image with its only copy", v->nr, n->id);

@@ -59,7 +59,7 @@ static bool node_is_right(const struct node *n, const struct volume *v,
 	if (n->in_pool && !n->runs && !m)
 		return true;
 	/* An older image has brought back the copy of a volume whose record is gone. */
-	if (!record && n->copy[v->nr].old)
+	if (!record && n->copy[v->nr].brought_back)
 		return true;
 	if (m && (!is_fit(n, v) || !p || !p->wanted || p->seen != SEEN_GOOD || p->own != OWN_WORKS))
 		return complain("v%u: the copy of n%u is not as it should be", v->nr, n->id);

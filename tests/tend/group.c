@@ -165,6 +165,7 @@ static enum seen judge(struct volume *v, const struct sight_member *m)
 		return votes ? SEEN_BAD : SEEN_SILENT;
 	}
 	copy->led_at = w.now;
+	copy->next_id = v->next_id;
 	if (!copy->ready_at)
 		copy->ready_at = w.now + (votes ? (copy->index < v->index) * rnd(10 * SECOND) :
 					  rnd(v->writes ? 60 * SECOND : 3 * SECOND));
@@ -191,6 +192,7 @@ static bool promote(struct volume *v, const struct sight_member *learner)
 	return true;
 }
 
+/* A copy dials only the members that it knows. */
 static void tell_those_who_left(struct volume *v)
 {
 	for_each_machine(n) {
@@ -199,7 +201,7 @@ static void tell_those_who_left(struct volume *v)
 		if (copy->state != COPY_UP || copy_member(v, n))
 			continue;
 		for_each_member(m, &v->group)
-			if (answers(v, m, n))
+			if (m->id < max(copy->next_id, copy->member) && answers(v, m, n))
 				copy->state = COPY_LEFT;
 	}
 }

@@ -64,7 +64,9 @@ void lv_bring_back(struct node *n, struct volume *v)
 
 	memcpy(lv.uuid, v->uuid, sizeof(lv.uuid));
 	lv.bytes = 2 * GIB;
-	n->copy[v->nr] = (struct replica){ .lv = lv_keep(&lv), .volume = v, .member = 1 };
+	n->copy[v->nr] = (struct replica){
+		.lv = lv_keep(&lv), .volume = v, .member = 1, .brought_back = true,
+	};
 	n->has_thin = true;
 }
 

@@ -57,10 +57,12 @@
  * @unusable: but a new copy on its machine would, and a start says so
  * @outlived: while it was down, its group has committed a join that replaces it
  * @old: it is from an older image of its machine's disk, and was the only voter then
+ * @brought_back: it had been freed, and an older image has it
  * @unstarted: it was made from a snapshot, and has never run
  * @index, @writes: the last entry of the group and the last completed write that it has
  * @ready_at: when it will have caught up; 0 while no leader reaches it
  * @led_at: when it last had a leader
+ * @next_id: that of its group then; it knows no member from this id on
  * @deposed_until, @view, @view_next_id: until then it believes that it still leads these members
  */
 struct replica {
@@ -74,6 +76,7 @@ struct replica {
 	bool unusable;
 	bool outlived;
 	bool old;
+	bool brought_back;
 	bool unstarted;
 	enum copy_state state;
 	u32 minor;
@@ -85,6 +88,7 @@ struct replica {
 	u64 writes;
 	u64 ready_at;
 	u64 led_at;
+	u32 next_id;
 	u64 deposed_until;
 	struct sight_group view;
 	u32 view_next_id;
@@ -425,7 +429,7 @@ static inline bool mishap(void)
 	X(founded) X(founded_again) X(joined) X(replaced) X(replaced_itself) X(renewed) \
 	X(old_held_back) X(dropped) X(resized) X(freed) X(freed_unasked) X(refused) X(given_up) \
 	X(storms) X(writes) X(deleted) X(fenced) X(name_taken) X(removed) X(damaged) \
-	X(deposed_answers) X(whole_at_end) X(interrupted) X(advised) \
+	X(deposed_answers) X(told_by_leader) X(whole_at_end) X(interrupted) X(advised) \
 	X(made_while_away) X(made_again) X(more_copies) X(fewer_copies) X(moved) X(taken_back) \
 	X(balanced) X(attached_while_leaving) X(upgraded) X(handed_over) X(fewer_undone) \
 	X(disks_replaced) X(lvm_killed) X(lvm_hung) X(resumed) X(repairs_noted) \

@@ -130,6 +130,21 @@ static bool may_renew(const struct list *l, const struct pool_volume *v,
 	       l->rebuilds < REBUILDS_AT_ONCE && others_are_good(s, v);
 }
 
+/*
+ * A copy hears that it has left only from members that it knows, and those may all have left too.
+ * Behind a cut link, each question would keep tend waiting until its time-out.
+ */
+static bool may_have_left(const struct sight *s, const struct pool_volume *v,
+			  const struct sight_copy *copy)
+{
+	if (!copy->leaderless || !v || !volume_is_led(s, v))
+		return false;
+	volume_for_each_place(p, v)
+		if (p->seen == SEEN_GOOD && !sight_hears(s, p->machine))
+			return false;
+	return true;
+}
+
 /* A blank copy that votes was not always blank.  Its thin pool may have lost the data. */
 static bool was_never_used(const struct pool_volume *v, const struct place *p,
 			   const struct sight_copy *copy)
@@ -145,6 +160,8 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 	/* At any moment, the copy's minor number may become that of the device alone. */
 	if (copy->hands_over)
 		return;
+	if (may_have_left(l->s, v, copy))
+		add(l, CHORE_ASK, copy->uuid, 0);
 	if (was_never_used(v, p, copy) || copy->state == COPY_LEFT ||
 	    (v && v->state == VOLUME_DELETED))
 		add(l, CHORE_FREE, copy->uuid, 0);

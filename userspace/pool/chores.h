@@ -26,6 +26,7 @@ enum chore_kind {
 	CHORE_EXTEND,		/* enlarge the logical volume for wanted_size */
 	CHORE_RESIZE,		/* ask the group that this machine leads for wanted_size */
 	CHORE_UPGRADE,		/* ask it for the features that the pool has */
+	CHORE_ASK,		/* ask the leader for the members, so that a copy hears if it has left */
 	CHORE_KINDS
 };
 
@@ -40,7 +41,7 @@ struct chore {
 
 /*
  * Write the most urgent chores to @chores, and return how many.  @c is NULL if the catalog cannot
- * be read.  Call memory_put_off() for one that fails, and for each CHORE_START.
+ * be read.  Call memory_put_off() for one that fails, and for each CHORE_START and CHORE_ASK.
  */
 u32 chores_list(const struct sight *s, const struct catalog *c, const struct memory *m,
 		struct chore chores[CHORES_MAX]);

@@ -84,6 +84,13 @@ static int free_copy(struct pool *p, const u8 *uuid, const struct pool_volume *v
 			 "it has no superblock and no data, and does not vote");
 }
 
+/* The module gives the answer to the copy.  Status says already that the copy has no leader. */
+static int ask_for_members(struct pool *p, const u8 *uuid)
+{
+	ask_members_of(p->nl, POOLED_GROUP(p->name, uuid), &(struct raftblk_config){ 0 });
+	return EXIT_OK;
+}
+
 /* @refused: see copy_found().  @refusal: see copy_start() */
 struct failure {
 	bool refused;
@@ -130,6 +137,8 @@ static int do_chore(struct pool *p, const struct chore *chore, const struct pool
 		return extend(p, v);
 	case CHORE_UPGRADE:
 		return pooled_upgrade(p, v);
+	case CHORE_ASK:
+		return ask_for_members(p, chore->uuid);
 	default:
 		return ask_group(p, v, &(struct raftblk_change){ .kind = RAFTBLK_CHANGE_RESIZE,
 								 .size = v->wanted_size / 512 });
@@ -231,7 +240,8 @@ static void do_chores(struct pool *p, const struct catalog *c, bool for_up, stru
 		else if (!for_up)
 			tell(p, chore, c ? catalog_volume(c, chore->uuid) : NULL);
 		/* A copy that stops again and again is started less and less often. */
-		if (ret || (chore->kind == CHORE_START && pool_copy_up(p, chore->uuid)))
+		if (ret || chore->kind == CHORE_ASK ||
+		    (chore->kind == CHORE_START && pool_copy_up(p, chore->uuid)))
 			memory_put_off(p->memory, chore->uuid, chore->kind, now_ms());
 		*(!ret || is_expected(p, chore, &f) ? &t->done : &t->failed) += 1;
 	}

@@ -21,6 +21,12 @@ void raftblk_group_kick(struct raftblk_group *grp)
 		wake_up_process(worker);
 }
 
+void raftblk_group_was_removed(struct raftblk_group *grp)
+{
+	set_bit(RAFTBLK_GRP_REMOVED, &grp->flags);
+	raftblk_group_kick(grp);
+}
+
 /* Tasks for the worker */
 
 int raftblk_group_post(struct raftblk_group *grp, struct raftblk_task *task)

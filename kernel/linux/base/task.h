@@ -13,6 +13,9 @@ struct raftblk_group;
 /* Wake the worker so that it looks at its lists.  Any context, including hard interrupts. */
 void raftblk_group_kick(struct raftblk_group *grp);
 
+/* Tell the worker that a peer has proved the removal of this member or client.  Any context. */
+void raftblk_group_was_removed(struct raftblk_group *grp);
+
 /**
  * struct raftblk_task - a function for the worker to call once
  * @fn: called by the worker; may free the task.  If @stopped, the volume is going down, and @fn

@@ -5,7 +5,10 @@
 
 #include "../../core/ask/refusal.h"
 #include "../base/extack.h"
+#include "../base/group.h"
+#include "../base/task.h"
 #include "../report/netlink_put.h"
+#include "../run/table.h"
 #include "change.h"
 #include "command.h"
 
@@ -64,6 +67,21 @@ static int lift_present_fence(struct raftblk_change_cmd *cmd)
 	return ask_leader(cmd);
 }
 
+/*
+ * A copy dials only the members that it knows.  If all of those have left as well, only this answer
+ * tells it that it has left.
+ */
+static void tell_own_copy(const struct raftblk_ask *q, const struct raftblk_config *committed)
+{
+	struct raftblk_group *copy = raftblk_copy_by_uuid(q->root, q->uuid);
+
+	if (!copy)
+		return;
+	if (raftblk_config_has_left(committed, copy->super.node_id))
+		raftblk_group_was_removed(copy);
+	raftblk_group_put(copy);
+}
+
 static int list_members(struct raftblk_change_cmd *cmd)
 {
 	const struct raftblk_wire_join_resp *r;
@@ -75,7 +93,11 @@ static int list_members(struct raftblk_change_cmd *cmd)
 	if (cmd->ask.answer.body_bytes < sizeof(*r) ||
 	    memcmp(r->uuid, cmd->ask.uuid, sizeof(r->uuid)))
 		return -EPROTO;
-	return raftblk_config_decode(&cmd->config, &r->config);
+	err = raftblk_config_decode(&cmd->config, &r->config);
+	/* As in raft_has_left(), a configuration that no entry has set proves nothing. */
+	if (!err && r->config_index)
+		tell_own_copy(&cmd->ask, &cmd->config);
+	return err;
 }
 
 static int carry_out(struct raftblk_change_cmd *cmd)

@@ -125,12 +125,10 @@ static int dial_greet(struct raftblk_dial *dial, struct raftblk_auth *a)
 	h->role = dial->role;
 	raftblk_net_greet(net, h);
 	err = raftblk_loop_connect(a);
-	if (err == -EIDRM) {
-		set_bit(RAFTBLK_GRP_REMOVED, &grp->flags);
-		raftblk_group_kick(grp);
-	} else if (err) {
+	if (err == -EIDRM)
+		raftblk_group_was_removed(grp);
+	else if (err)
 		raftblk_net_knocked(net, h);
-	}
 	/* raftblk_net_stop() must not find the socket after it was released or passed on. */
 	raftblk_sockset_del(&net->guests, &ref);
 	if (!err)

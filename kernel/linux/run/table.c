@@ -295,6 +295,22 @@ struct raftblk_group *raftblk_volume_by_uuid(const u8 *uuid)
 	return found;
 }
 
+struct raftblk_group *raftblk_copy_by_uuid(const struct raftblk_group *root, const u8 *uuid)
+{
+	struct raftblk_group *grp, *found = NULL;
+
+	mutex_lock(&raftblk_volumes_lock);
+	list_for_each_entry(grp, &raftblk_volumes, link)
+		if (test_bit(RAFTBLK_GRP_UP, &grp->flags) && raftblk_group_is_copy(grp) &&
+		    grp->vol->cluster == root->vol->cluster &&
+		    !memcmp(grp->super.uuid, uuid, sizeof(grp->super.uuid)))
+			found = grp;
+	if (found)
+		raftblk_group_get(found);
+	mutex_unlock(&raftblk_volumes_lock);
+	return found;
+}
+
 struct raftblk_group *raftblk_volume_find(const char *name, u32 first, u32 last)
 {
 	struct raftblk_group *grp, *found = NULL;

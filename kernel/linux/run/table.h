@@ -25,6 +25,8 @@ bool raftblk_table_awaits(dev_t dev);
 
 /* Return the root of the volume with this UUID if it is up, with a reference, or NULL. */
 struct raftblk_group *raftblk_volume_by_uuid(const u8 *uuid);
+/* The same for this machine's copy of the group @uuid, if that has the machines of @root. */
+struct raftblk_group *raftblk_copy_by_uuid(const struct raftblk_group *root, const u8 *uuid);
 
 /*
  * Find a volume that is up: the one with the lowest minor number from @first to @last.  If @name

@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """A machine of a pool starts from an older image.  Its only copy of a volume does not start."""
 
-import shutil
-
+import _images
 import _pool
 from _common import expect, refused
 from _pool import POOL, attach, await_said, copies, create
@@ -12,24 +11,18 @@ LAB = {'nodes': 3, 'disk': '128M', 'mem': 320}
 TIMEOUT = 900
 LONG = True
 
-SAYS = (r'^raftblk.*: this disk is an older copy', r'has the lost log entries again')
-
 
 def keep_image(node):
     """A restart with the same disk must not make the copy suspect."""
     _pool.down(node)
-    node.kill()
-    shutil.copyfile(node.disk_path, f'{node.disk_path}.kept')
-    node.start()
+    _images.keep(node)
     _pool.up(node)
 
 
 def start_from_image(lab, node):
     lab.sleep(2)
-    node.kill()
-    shutil.copyfile(f'{node.disk_path}.kept', node.disk_path)
     lab.partition([1], [2, 3])
-    node.start()
+    _images.restore(node)
     _pool.up(node)
     expect('the old copy runs while its machine is cut off',
            node.raftblk('status', f'{POOL}/one', check=False).rc == 0, False)
@@ -61,7 +54,7 @@ def volume_has_moved(lab, n1, n2):
 
 def run(lab):
     n1, n2, _ = lab
-    lab.allow(*SAYS)
+    lab.allow(*_images.SAYS)
     _pool.form(lab)
     create(n1, 'one', *_pool.SMALL, '--copies', '1')
     write(n1, attach(n1, 'one'), 1, 'a')
