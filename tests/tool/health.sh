@@ -190,6 +190,9 @@ judged "because too many blocks are lost" \
 	"11 DEGRADED: n3 has to catch up but gets no further; $RISK. Next: too many blocks are lost on n2, so this does not end by itself: restore or overwrite the blocks that dmesg names there."
 judged "a machine is back with another disk" "m[2].update(away=MINUTE, last_error=-78)" \
 	"11 DEGRADED: n3 answers, but not with the disk of node 3; $RISK. Next: bring the right disk up on n3; if it is gone for good, run 'raftblk member replace vol0 3'."
+judged "all that this member knows were replaced" \
+	"$LEADERLESS; v['node_id'] = 1; m[1].update(away=MINUTE, last_error=-78); m[2].update(away=MINUTE, last_error=-78)" \
+	"13 STOPPED: no majority answers, and I/O waits: n2 answers, but not with the disk of node 2, n3 answers, but not with the disk of node 3. Next: if 'raftblk status vol0' on n2 shows a leader, this machine's copy is an old one, so follow the advice there; bring the right disk up on n2 or n3; if they are gone for good, 'raftblk help rescue' says what to do."
 
 judged "the members differ" "v['verify'] = {'running': False, 'status': 0, 'differ': 5000, 'mended': 0}" \
 	"11 DEGRADED: any one of n1, n2 and n3 may fail; 5000 blocks differ between the members. Next: 'raftblk help verify' says how to repair them."

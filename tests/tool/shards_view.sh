@@ -22,7 +22,8 @@ def place(machines, *shards):
     m[:] = [member(node) for node in range(1, machines + 1)]
     m[0]["self"] = True
     overview[:] = [{"holders": [holder(i + 1, n) for i, n in enumerate(s)]} for s in shards]
-    copy[:] = [{"path": f"/dev/vg/s{i + 1}"} if 1 in s else None for i, s in enumerate(shards)]
+    copy[:] = [{"path": f"/dev/vg/s{i + 1}", "node_id": s.index(1) + 1} if 1 in s else None
+               for i, s in enumerate(shards)]
     v["shards"] = len(shards)
 def on(machine, shard):
     return next(h for h in overview[shard - 1]["holders"] if h["machine"] == machine)
@@ -112,6 +113,12 @@ judged "a copy moves" "overview[1]['holders'].append(holder(4, 5, flags=[], good
 	"10 CATCHING UP: $ALL: n5 catching up on shard 2; the volume survives any 1 machine, and 3 of the 15 pairs. Next: ."
 judged "its old place is still taken" "copy[1] = {'removed': True, 'lost_blocks': 1}" \
 	"0 OK: $ALL; the volume survives any 1 machine, and 3 of the 15 pairs. Next: run 'raftblk balance vol0' here, to free the space of the old copy of shard 2."
+RENEWED="for h in overview[4]['holders']: h['id'] += 3"
+judged "a copy here has left, and has not heard so" "$RENEWED
+on(1, 5).update(good=False, connected=False)" \
+	"11 DEGRADED: 1 of 6 shards has 2 of 3 copies: this machine's copy of shard 5 is an old one; I/O stops if n5 or n6 fails. Next: run 'raftblk balance vol0' here, to free the space of the old copy of shard 5."
+judged "a copy here is so new that the shard does not list it yet" "copy[1] = {'node_id': 4}" \
+	"0 OK: $ALL; the volume survives any 1 machine, and 3 of the 15 pairs. Next: ."
 judged "a new volume" "place(1, [1], [1], [1])" \
 	"11 DEGRADED: 3 of 3 shards have 1 of 3 copies; I/O stops if n1 fails. Next: add two more machines with 'raftblk member add vol0'."
 judged "a machine has no copies yet" "place(4, *[[1, 2, 3]] * 4)" \

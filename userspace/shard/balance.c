@@ -54,6 +54,20 @@ static bool is_unlisted(struct mover *m, u32 shard)
 	       !may_be_freed(m, shard);
 }
 
+/* A copy dials only the members that it knows.  If all have left, the leader's answer tells it. */
+static bool leader_tells(struct mover *m, u32 shard)
+{
+	const char *name = m->site->root.name;
+	struct nl_volume *copy __put = NULL;
+	struct raftblk_config config;
+
+	if (!shard_leader(&m->now.shard[shard]) || shard_copy(m->site->nl, name, shard, &copy) ||
+	    copy->leader || copy->removed || copy->fault)
+		return false;
+	return !ask_members_of(m->site->nl, SHARD_GROUP(name, shard), &config) &&
+	       raftblk_config_has_left(&config, copy->node_id);
+}
+
 static int free_copy(struct site *site, u32 shard)
 {
 	printf("shard %u: freeing %s, because %s\n", shard, site->lvm.lv[shard].path,
@@ -70,7 +84,10 @@ static int free_copies(struct mover *m)
 	int ret = EXIT_OK;
 
 	for (u32 shard = 1; shard <= site->root.shards && !ret; shard++) {
-		while (is_unlisted(m, shard) && site_copy_is_up(site, shard) && now_ms() < until)
+		bool has_left = leader_tells(m, shard);
+
+		while ((has_left ? !was_told(site, shard) : is_unlisted(m, shard)) &&
+		       site_copy_is_up(site, shard) && now_ms() < until)
 			usleep(POLL_MS * 1000);
 		if (may_be_freed(m, shard)) {
 			ret = free_copy(site, shard);

@@ -400,6 +400,13 @@ void health_add_start(char *text, const struct view *v, u32 away, const char *wo
 /* I/O waits for the members in @away, or one of them. */
 static void add_start_or_rescue(char *text, const struct view *v, u32 away, const char *word)
 {
+	u32 strangers = away & those(v, is_stranger);
+
+	/* A member that has left is never told if all members that it knows have left too. */
+	if (strangers)
+		add(more(text, "; "), "if 'raftblk status %s' on %s shows a leader, this machine's copy is "
+		    "an old one, so follow the advice there", FULL_NAME(v->vol),
+		    host(v, first_of(strangers)));
 	health_add_start(text, v, away, word);
 	if (away && !health_far_leader(v) &&
 	    !(away & (those(v, health_other_version) | those(v, distrusts_us))))

@@ -62,6 +62,21 @@ static struct nl_copy *local_copy(const struct shards *s, const struct raftblk_g
 	return group->has.copy ? &group->copy : NULL;
 }
 
+/* Has this machine's copy left?  It may not know.  A new one has a higher id than all listed. */
+static bool has_old_copy(const struct shards *s, const struct raftblk_group_verdict *g)
+{
+	struct nl_group *group = whole_group(s->v->vol, g->shard);
+	bool listed = false, older = false;
+
+	if (!group->has.copy)
+		return false;
+	list_for_each(h, group->holders) {
+		listed |= h->id == group->copy.node_id;
+		older |= h->id > group->copy.node_id;
+	}
+	return group->copy.removed || (g->leader && !group->copy.fault && older && !listed);
+}
+
 /* ---- what is wrong ---- */
 
 /* The shards whose copy on machine @i does not work. */
@@ -81,11 +96,13 @@ static u64 add_local(const struct shards *s, u64 failed, char *text, char *next)
 {
 	struct nl_copy *first = local_copy(s, &s->group[__builtin_ctzll(failed)]);
 	const char *name = s->v->name;
+	bool old = has_old_copy(s, &s->group[__builtin_ctzll(failed)]);
 	s64 fault = or_zero(first, fault);
 	u64 same = 0;
 
 	for_each_group(g, s)
-		if (!local_copy(s, g) == !first && or_zero(local_copy(s, g), fault) == fault)
+		if (!local_copy(s, g) == !first && or_zero(local_copy(s, g), fault) == fault &&
+		    has_old_copy(s, g) == old)
 			same |= failed & shard_bit(g->shard);
 	add(more(text, ", "), "this machine's copy of %s ", SHARDS_TEXT(same));
 	if (!first) {
@@ -97,6 +114,8 @@ static u64 add_local(const struct shards *s, u64 failed, char *text, char *next)
 		add(more(next, "; "), "%s %s, then run 'raftblk down %s' and 'raftblk up %s'",
 		    fault == -ENOSPC ? "make room for" : fault == -EUCLEAN ? "keep a copy of" : "check",
 		    first->path, name, name);
+	} else if (old) {
+		add(text, "is an old one");	/* add_balance() has the advice */
 	} else {
 		add(text, "does not keep up");
 		add(more(next, "; "), "check the disk of %s; dmesg may say more", first->path);
@@ -245,7 +264,7 @@ static void add_balance(const struct shards *s, char *next)
 	u64 removed = 0;
 
 	for_each_group(g, s) {
-		removed |= or_zero(local_copy(s, g), removed) ? shard_bit(g->shard) : 0;
+		removed |= has_old_copy(s, g) ? shard_bit(g->shard) : 0;
 		untidy |= g->strays || (hweight32(g->holders) > s->copies && !g->behind);
 	}
 	if (hweight32(s->away) == 1 && !s->cut)
