@@ -158,7 +158,8 @@
 	  "--force', 'lvchange -an --select \"pool_lv={thin} || lv_name={thin}\" {vg}', " \
 	  "'lvconvert --repair {vg}/{thin}', 'lvchange -ay --config " \
 	  "global/thin_check_options=\\\"--clear-needs-check-flag\\\" {vg}/{thin}' and " \
-	  "'raftblk up {pool}'; or give it up with 'raftblk balance {pool} --drain {hosts}'") \
+	  "'raftblk up {pool}'; or give it up with 'raftblk balance {pool} --drain {hosts}'; " \
+	  "pool.md says what to do if the repair fails") \
 	X(ACTIVATE_THIN, "check 'pvs' and 'lvs' on {hosts}, and then run 'raftblk up {pool}' there; " \
 	  "if LVM asks for a repair, follow \"A thin pool that has failed\" in pool.md") \
 	X(RECONNECT_DISK, "if the disk can be mended, connect it and restart {hosts}") \

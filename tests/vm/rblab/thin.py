@@ -2,6 +2,8 @@
 """What LVM needs for thin pools.  The image lacks it, because it has to fit into small machines."""
 
 TOOLS = '/usr/sbin/pdata_tools'
+# Debian 12's tools crash on some damage, and thin_repair also on some metadata that is whole.
+CRASH_SAYS = r'^thin_(repair|check)\[\d+\]: segfault at '
 
 
 def install(node):

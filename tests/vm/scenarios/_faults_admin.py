@@ -144,17 +144,23 @@ class Admin:
         self.site.state.spoiled.add(node.number)
         self._unmount()
         self.r.stops(node)
+        has_failed = False
         for _, command in commands('A thin pool that has failed', _pool.PAGE):
             if command.startswith('raftblk up'):
                 self.up(node)
             elif '--poolmetadatasize' in command:       # only for metadata that is full
                 continue
-            elif self.type(node, command, check='--repair' not in command).rc:
+            elif '--repair' in command:
+                has_failed = bool(self.type(node, command, check=False).rc)
+                for _, mark in commands('If the repair fails', _pool.PAGE) if has_failed else ():
+                    self.type(node, mark)
+            elif self.type(node, command, check=not has_failed).rc:
                 self.type(node, f'lvm lvremove --yes {GROUP}/{POOL}-thin')
                 self.r.has_lost_one = self.site.state.one.home == node.number
                 self.up(node)
                 return True
-        self.type(node, f'lvm lvremove --yes {GROUP}/{POOL}-thin_meta0')
+        if not has_failed:
+            self.type(node, f'lvm lvremove --yes {GROUP}/{POOL}-thin_meta0')
         return True
 
     def _enlarge(self, node, _):

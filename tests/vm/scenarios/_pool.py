@@ -4,8 +4,8 @@
 from rblab import thin
 
 import _shards
-from _common import each
-from _page import follow, type_on
+from _common import each, expect
+from _page import commands, follow, type_on
 from _shards import GROUP, logical_volumes
 
 POOL = 'tank'
@@ -221,9 +221,18 @@ def repair_thin_pool(lab, node, up_fails=False):
     """Type the manual's repair.  The volume group needs room for two more metadata volumes.
 
     up_fails: the thin pool has the only copy of a volume, which is suspect now
+    Return False if thin_repair has crashed.
     """
-    failing = f'raftblk up {POOL}' if up_fails else None
-    follow(lab, PAGE, 'A thin pool that has failed', on=node,
-           adapt=lambda command: f'! {command}' if command == failing else command)
+    lab.allow(thin.CRASH_SAYS)
+    repaired = True
+    for _, command in commands('A thin pool that has failed', PAGE):
+        if up_fails and command == f'raftblk up {POOL}':
+            command = f'! {command}'
+        said = type_on(node, command, check='--repair' not in command)
+        if said.rc:
+            expect('why the repair has failed', 'failed (status:-1)' in said.err)
+            follow(lab, PAGE, 'If the repair fails', on=node)
+            repaired = False
     if not node.system:
         start_tend(node)
+    return repaired

@@ -22,9 +22,9 @@ def write(node, device, mib, letter):
              'iflag=fullblock oflag=direct')
 
 
-def holds(node, device, mib, letter):
+def holds(node, device, mib, letter, **how):
     other = node.run(f"dd if={device} bs=64k skip={16 * mib} count=1 iflag=direct >/tmp/block && "
-                     f"tr -d {letter} </tmp/block | wc -c")
+                     f"tr -d {letter} </tmp/block | wc -c", **how)
     return int(other.out) == 0
 
 
@@ -52,3 +52,23 @@ def drop_next_write(lab, node, thin_pool, metadata, write_one):
     write_one()
     committer.wait(120 * lab.patience())
     node.disks[0].ask('good')
+
+
+def thin_state(node, name):
+    """The words of the kernel's status that say whether the thin pool takes changes"""
+    words = node.run(f'dmsetup status {name}-tpool').out.split()
+    return [word for word in words if word in ('rw', 'ro', 'Fail', 'needs_check')]
+
+
+def fail_commit(node, name):
+    """A commit fails.  The superblock can be written, so it gets the flag needs_check.
+
+    name: the thin pool's mapped device, without the suffix of its parts
+    """
+    for line in node.run(f'dmsetup table {name}_tmeta').out.splitlines():
+        at, sectors, _, _, start = line.split()
+        spared = 4096 if at == '0' else 0
+        node.disks[0].ask(f'fail {int(start) * 512 + spared} {int(sectors) * 512 - spared} w')
+    node.run(f'dmsetup message {name}-tpool 0 create_thin 1000', check=False)
+    node.disks[0].ask('good')
+    expect('the thin pool', thin_state(node, name), ['ro', 'needs_check'])

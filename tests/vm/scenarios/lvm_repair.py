@@ -8,6 +8,7 @@ import _pool
 from _common import expect
 from _pool import POOL
 from _shards import GROUP, logical_volumes
+from _thin_faults import fail_commit, thin_state
 
 LAB = {'nodes': 1, 'disk': '384M', 'extra_disks': {'b': '16M'}, 'systemd': [1], 'slow': 3,
        'modules': ['dm_mod', 'dm_thin_pool'], 'packages': ['lvm2', 'thin-provisioning-tools']}
@@ -20,12 +21,6 @@ FAILED_SAYS = (r'^device-mapper: (thin|space map|block manager|transaction manag
                r'^raftblk.*: \w+ on /dev/\S+ failed: error', r'thin pool')
 # LVM's own unit reads the torn text at the shutdown and at the boot.
 TORN_SAYS = r'^lvm\[\d+\]: +WARNING: .* /dev/vda\b'
-
-
-def thin_state(node):
-    """The words of the kernel's status that say whether the thin pool takes changes"""
-    words = node.run(f'dmsetup status {THIN}-tpool').out.split()
-    return [word for word in words if word in ('rw', 'ro', 'Fail', 'needs_check')]
 
 
 def fill(node, name):
@@ -43,17 +38,6 @@ def digest(node, name):
     return node.run(f'dd if={device} bs=1M count=1 iflag=direct | md5sum', timeout=120).out
 
 
-def fail_thin_pool(node):
-    """A commit fails.  The superblock can be written, so it gets the flag needs_check."""
-    for line in node.run(f'dmsetup table {THIN}_tmeta').out.splitlines():
-        at, sectors, _, _, start = line.split()
-        spared = 4096 if at == '0' else 0
-        node.disks[0].ask(f'fail {int(start) * 512 + spared} {int(sectors) * 512 - spared} w')
-    node.run(f'dmsetup message {THIN}-tpool 0 create_thin 1000', check=False)
-    node.disks[0].ask('good')
-    expect('the thin pool', thin_state(node), ['ro', 'needs_check'])
-
-
 def type_advice(lab, node):
     def advice():
         said = ' '.join(node.raftblk('status', POOL, check=False).out.split())
@@ -67,10 +51,10 @@ def repair_thin_pool(lab, node):
     node.run(f'lvcreate --name other --size 4M {GROUP}', timeout=120)
     for name, repair in ('page', _pool.repair_thin_pool), ('status', type_advice):
         lab.say(f'the thin pool fails, and is repaired as the {name} says')
-        fail_thin_pool(node)
+        fail_commit(node, THIN)
         before = set(logical_volumes(node))
         repair(lab, node)
-        expect('the thin pool', thin_state(node), ['rw'])
+        expect('the thin pool', thin_state(node, THIN), ['rw'])
         expect('logical volumes', set(logical_volumes(node)), before | {f'{POOL}-thin_meta0'})
         node.run(f'test -b /dev/{GROUP}/other')
         node.run(f'lvremove --yes {GROUP}/{POOL}-thin_meta0', timeout=120)

@@ -6,7 +6,7 @@ import _thin_faults
 from _common import expect, refused
 from _pool import POOL, attach, await_said, copies, create, down, tend_log
 from _shards import GROUP, logical_volumes
-from _thin_faults import drop_next_write, go_round, holds, write
+from _thin_faults import drop_next_write, fail_commit, go_round, holds, write
 
 LAB = {'nodes': 3, 'disk': '256M', 'mem': 320}
 TIMEOUT = 1500
@@ -62,6 +62,20 @@ def superblocks_are_lost(lab, n1):
     n1.run(f'dd if=/tmp/copy of={one} bs=64k oflag=direct conv=sparse,fsync', timeout=120)
     _pool.up(n1)
     expect('the only copy has its data', holds(n1, device(n1, 'one'), 1, 'o'))
+
+
+def repair_crashes(lab, n1):
+    """No tend runs, and nobody writes.  So only the manual's tag says that the thin pool has failed."""
+    old_id = n1.status('db')['node_id']
+    _pool.kill_tend(n1)
+    fail_commit(n1, THIN)
+    n1.run('cd /usr/sbin && mv thin_repair /tmp && cat >thin_repair && chmod +x thin_repair',
+           input='#!/bin/sh\nkill -SEGV $$\n')
+    repaired = _pool.repair_thin_pool(lab, n1, up_fails=True)
+    n1.run('mv /tmp/thin_repair /usr/sbin')
+    expect('the repair succeeds', repaired, False)
+    await_rebuilt(lab, n1, 'db', old_id)
+    rescue_only_copy(n1)
 
 
 def write_is_dropped(lab, n1):
@@ -125,8 +139,8 @@ def run(lab):
     create(n1, 'one', *SIZE, '--copies', '1')
     write(n1, attach(n1, 'db'), 1, 'd')
     write(n1, attach(n1, 'one'), 1, 'o')
-    for step, node in ((superblocks_are_lost, n1), (write_is_dropped, n1), (zeroing_ends, n2),
-                       (repair_goes_unseen, n3), (thin_pool_is_removed, n3)):
+    for step, node in ((superblocks_are_lost, n1), (repair_crashes, n1), (write_is_dropped, n1),
+                       (zeroing_ends, n2), (repair_goes_unseen, n3), (thin_pool_is_removed, n3)):
         lab.say(step.__name__.replace('_', ' '))
         step(lab, node)
     for node in lab:

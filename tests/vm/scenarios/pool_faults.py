@@ -14,6 +14,7 @@ import os
 import random
 import traceback
 
+from rblab import thin
 from rblab.console import Findings
 from rblab.scenario import in_a_line
 
@@ -34,9 +35,7 @@ DEBUG = True
 # Faults make the module say much.  But it must not find its own state inconsistent.
 SAYS = (r'^raftblk\d+ \((?!.*(inconsistent|error 117))', r'I/O error,? (on )?dev ',
         r'^(timeout|critical space allocation) error, dev ',
-        r'^raftblk: \S+: superblock [AB] .* was rewritten',
-        # Debian 12's tools crash on some damage.  The administrator sees a repair that fails.
-        r'^thin_(repair|check)\[\d+\]: segfault at ')
+        r'^raftblk: \S+: superblock [AB] .* was rewritten', thin.CRASH_SAYS)
 
 
 def chosen_seeds(lab):
