@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """A machine of a pool starts from an older image.  Its only copy of a volume does not start."""
 
-import _images
+import _older_image
 import _pool
 from _common import expect, refused
 from _pool import POOL, attach, await_said, copies, create
@@ -15,14 +15,14 @@ LONG = True
 def keep_image(node):
     """A restart with the same disk must not make the copy suspect."""
     _pool.down(node)
-    _images.keep(node)
+    _older_image.keep(node)
     _pool.up(node)
 
 
 def start_from_image(lab, node):
     lab.sleep(2)
     lab.partition([1], [2, 3])
-    _images.restore(node)
+    _older_image.restore(node)
     _pool.up(node)
     expect('the old copy runs while its machine is cut off',
            node.raftblk('status', f'{POOL}/one', check=False).rc == 0, False)
@@ -54,7 +54,7 @@ def volume_has_moved(lab, n1, n2):
 
 def run(lab):
     n1, n2, _ = lab
-    lab.allow(*_images.SAYS)
+    lab.allow(*_older_image.SAYS)
     _pool.form(lab)
     create(n1, 'one', *_pool.SMALL, '--copies', '1')
     write(n1, attach(n1, 'one'), 1, 'a')

@@ -4,7 +4,7 @@
 If its copy is still a member, it catches up.  If it has left, the pool builds it again.
 """
 
-import _images
+import _older_image
 import _pool
 from _common import expect
 from _pool import POOL, attach, create
@@ -40,13 +40,13 @@ def set_back(lab, rebuilt, letter):
     n1, n2, _ = lab
     old_id = member_on(lab, n2)
     _pool.down(n2)
-    _images.keep(n2)
+    _older_image.keep(n2)
     _pool.up(n2)
     member_on(lab, n2)
     for node in rebuilt:
         rebuild(lab, node)
     write(n1, attach(n1, 'db'), 1, letter)
-    _images.restore(n2)
+    _older_image.restore(n2)
     _pool.up(n2)
     # This read begins on the old copy, and has to wait.
     expect('n2 reads the newest data', holds(n2, attach(n2, 'db'), 1, letter, timeout=300))
@@ -58,7 +58,7 @@ def set_back(lab, rebuilt, letter):
 
 def run(lab):
     n1, n2, n3 = lab
-    lab.allow(*_images.SAYS)
+    lab.allow(*_older_image.SAYS)
     _pool.form(lab)
     create(n1, 'db')
     write(n1, attach(n1, 'db'), 1, 'a')

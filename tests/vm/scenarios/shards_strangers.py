@@ -4,7 +4,7 @@
 Status says so, and `balance` builds that copy again.  The copy of the other shard stays.
 """
 
-import _images
+import _older_image
 import _shards
 from _common import DEVICE, VOLUME, expect
 from _page import obey
@@ -36,18 +36,18 @@ def rebuild(lab, node):
 
 def run(lab):
     n1, n2, n3 = lab
-    lab.allow(*_images.SAYS, *_shards.REMOVED_SAYS)
+    lab.allow(*_older_image.SAYS, *_shards.REMOVED_SAYS)
     _shards.form(lab, shards=2, size='8M')
     await_whole(lab)
     old_ids = copy_ids(n2)
-    _images.keep(n2)
+    _older_image.keep(n2)
     _shards.up(n2)
     await_whole(lab)
     for node in n2, n3, n1:
         rebuild(lab, node)
     write(n1, DEVICE, 0, 'a')
 
-    _images.restore(n2)
+    _older_image.restore(n2)
     _shards.up(n2)
     expect('n2 reads the newest data', holds(n2, DEVICE, 0, 'a', timeout=120))
     lab.wait(lambda: "this machine's copy of shard 1 is an old one" in n2.status(VOLUME)['why'], 60,
