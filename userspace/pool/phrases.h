@@ -156,10 +156,9 @@
 	/* As in pool.md.  On Debian 12, neither the repair nor LVM's check clears needs_check. */ \
 	X(REPAIR_THIN, "'lvs' and dmesg on {hosts} say why; there, run 'raftblk down {pool} " \
 	  "--force', 'lvchange -an --select \"pool_lv={thin} || lv_name={thin}\" {vg}', " \
-	  "'lvconvert --repair {vg}/{thin}', 'lvchange -ay --config " \
+	  "'lvconvert --repair {vg}/{thin}' (if that fails, see pool.md), 'lvchange -ay --config " \
 	  "global/thin_check_options=\\\"--clear-needs-check-flag\\\" {vg}/{thin}' and " \
-	  "'raftblk up {pool}'; or give it up with 'raftblk balance {pool} --drain {hosts}'; " \
-	  "pool.md says what to do if the repair fails") \
+	  "'raftblk up {pool}'; or give it up with 'raftblk balance {pool} --drain {hosts}'") \
 	X(ACTIVATE_THIN, "check 'pvs' and 'lvs' on {hosts}, and then run 'raftblk up {pool}' there; " \
 	  "if LVM asks for a repair, follow \"A thin pool that has failed\" in pool.md") \
 	X(RECONNECT_DISK, "if the disk can be mended, connect it and restart {hosts}") \
