@@ -86,7 +86,7 @@ REPLACE(int, ask_members_of, struct nl *nl, const struct group *group,
 	struct replica *copy = &current->node->copy[v->nr];
 	int err = list_members(v, config);
 
-	if (!err && copy->state == COPY_UP && raftblk_config_has_left(config, copy->member)) {
+	if (!err && copy->state == COPY_UP && raftblk_config_has_outlived(config, copy->member)) {
 		trace("v%u: n%u hears from the leader that it has left", v->nr, current->node->id);
 		count.told_by_leader++;
 		copy->state = COPY_LEFT;

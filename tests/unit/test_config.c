@@ -165,6 +165,10 @@ TEST(config_change, "config: into a joint configuration and out of it")
 	CHECK_EQ(c.member[0].id, 2);
 	CHECK(!raftblk_config_is_joint(&c));
 	CHECK(raftblk_config_has_left(&c, 1) && !raftblk_config_has_left(&c, 4));
+	CHECK(raftblk_config_has_outlived(&c, 1));
+	CHECK(!raftblk_config_has_outlived(&c, 2) && !raftblk_config_has_outlived(&c, 4));
+	c.next_id += RAFTBLK_RESCUE_IDS;	/* member 4 may have joined before, and have newer data */
+	CHECK(raftblk_config_has_left(&c, 4) && !raftblk_config_has_outlived(&c, 4));
 }
 
 TEST(config_leave, "config: members leave, lose their vote, are replaced")

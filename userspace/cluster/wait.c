@@ -32,10 +32,13 @@ int member_wait_leader(struct nl *nl, const char *name)
 
 	while (now_ms() < until) {
 		struct nl_volume *vol __put = NULL;
-		int ret = nl_show(nl, name, &vol) ?: check_works(vol, name);
+		int ret = nl_show(nl, name, &vol);
 
-		if (ret || vol->leader)
-			return ret;
+		if (ret || !member_hands_over(vol)) {
+			ret = ret ?: check_works(vol, name);
+			if (ret || vol->leader)
+				return ret;
+		}
 		usleep(POLL_MS * 1000);
 	}
 	return fail(EXIT_TIMEOUT, "%s is up, but has no leader yet; 'raftblk status %s' shows why",

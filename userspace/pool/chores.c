@@ -8,6 +8,8 @@
 
 static_assert(CHORE_KINDS <= MEMORY_CHORES, "each kind has a pause of its own");
 
+const u8 no_volume[16];
+
 /*
  * The chores are collected kind by kind, so that the list has the most urgent ones.
  * @rebuilds: those that this machine has begun, and those in the list
@@ -130,19 +132,16 @@ static bool may_renew(const struct list *l, const struct pool_volume *v,
 	       l->rebuilds < REBUILDS_AT_ONCE && others_are_good(s, v);
 }
 
-/*
- * A copy hears that it has left only from members that it knows, and those may all have left too.
- * Behind a cut link, each question would keep tend waiting until its time-out.
- */
-static bool may_have_left(const struct sight *s, const struct pool_volume *v,
+/* A copy hears that it has left only from members that it knows, and those may all have left. */
+static bool may_have_left(const struct list *l, const struct pool_volume *v,
 			  const struct sight_copy *copy)
 {
-	if (!copy->leaderless || !v || !volume_is_led(s, v))
+	if (!copy->isolated || !v || !memory_is_due(l->m, no_volume, CHORE_ASK, l->s->now))
 		return false;
 	volume_for_each_place(p, v)
-		if (p->seen == SEEN_GOOD && !sight_hears(s, p->machine))
-			return false;
-	return true;
+		if (p->machine != l->s->self && place_is_good(l->s, p))
+			return true;
+	return false;
 }
 
 /* A blank copy that votes was not always blank.  Its thin pool may have lost the data. */
@@ -160,7 +159,7 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 	/* At any moment, the copy's minor number may become that of the device alone. */
 	if (copy->hands_over)
 		return;
-	if (may_have_left(l->s, v, copy))
+	if (may_have_left(l, v, copy))
 		add(l, CHORE_ASK, copy->uuid, 0);
 	if (was_never_used(v, p, copy) || copy->state == COPY_LEFT ||
 	    (v && v->state == VOLUME_DELETED))
@@ -301,7 +300,6 @@ static void add_for_snapshots(struct list *l, const struct catalog *c)
 u32 chores_list(const struct sight *s, const struct catalog *c, const struct memory *m,
 		struct chore chores[CHORES_MAX])
 {
-	static const u8 no_volume[16];
 	struct list l = { .s = s, .c = c, .m = m, .chores = chores };
 
 	l.rebuilds = c ? rebuilds_begun(s, c) : 0;

@@ -30,7 +30,9 @@ enum chore_kind {
 	CHORE_KINDS
 };
 
-/* @uuid: the volume or snapshot; zeros if it is for the machine.  @member: for CHORE_DROP */
+extern const u8 no_volume[16];
+
+/* @uuid: the volume or snapshot; no_volume if it is for the machine.  @member: for CHORE_DROP */
 struct chore {
 	enum chore_kind kind;
 	u8 uuid[16];

@@ -16,6 +16,7 @@
 #include "upgrade.h"
 
 #define LEADERLESS_MS	15000	/* an election is no news */
+#define ISOLATED_MS	5000
 #define UNFIT	(RAFTBLK_TROUBLE_DISK_HANGS | RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_LOST_LOG)
 
 /* ---- the root ---- */
@@ -122,21 +123,13 @@ static void look_at_group(struct sight_copy *copy, struct nl_volume *vol)
 	}
 }
 
-/* A device that is about to move is diskless.  Any other one has ended with its copy. */
-static bool hands_over(const struct nl_volume *vol)
-{
-	if (vol->bare || !(vol->features & RAFTBLK_FEATURE_DEVICES))
-		return false;
-	return (vol->fault || vol->removed) && vol->diskless;
-}
-
 /* @lv is NULL if LVM does not list it. */
 static void look_at_member(struct sight_copy *copy, struct nl_volume *vol, const struct lv *lv)
 {
 	/* A member that also runs elsewhere has stopped, but has not left. */
 	copy->state = vol->fault || vol->has.elsewhere ? COPY_STOPPED :
 		      vol->removed ? COPY_LEFT : COPY_UP;
-	copy->hands_over = hands_over(vol);
+	copy->hands_over = member_hands_over(vol);
 	copy->alone = true;
 	list_for_each(m, vol->members)
 		copy->alone &= m->self || !(m->flags & (RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW));
@@ -144,6 +137,7 @@ static void look_at_member(struct sight_copy *copy, struct nl_volume *vol, const
 		return;
 	copy->room = lv ? copy_room(lv->bytes, vol->log_size, vol->extent_size) : vol->size;
 	copy->leaderless = !vol->quorum && vol->electing >= LEADERLESS_MS;
+	copy->isolated = !vol->quorum && !vol->far_leader && vol->electing >= ISOLATED_MS;
 	if (vol->role == RAFTBLK_ROLE_LEADER && vol->quorum)
 		look_at_group(copy, vol);
 }

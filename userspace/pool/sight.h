@@ -52,6 +52,7 @@ enum copy_state {
  * @alone: it is a majority by itself, so no member would notice that it is old.  Also in doubt
  * @hands_over: it has stopped or left, and the module is about to move its device to a client
  * @leaderless: it has been without a leader for a while
+ * @isolated: for longer than an election takes, no member has even told it of a leader
  * @leads: it leads, with a majority.  Only then do the fields below count
  * @settled: no change of @group is under way
  * @lacks_features: the pool was upgraded, but this volume was not
@@ -64,6 +65,7 @@ struct sight_copy {
 	bool alone;
 	bool hands_over;
 	bool leaderless;
+	bool isolated;
 	bool leads;
 	bool settled;
 	bool lacks_features;

@@ -84,10 +84,16 @@ static int free_copy(struct pool *p, const u8 *uuid, const struct pool_volume *v
 			 "it has no superblock and no data, and does not vote");
 }
 
-/* The module gives the answer to the copy.  Status says already that the copy has no leader. */
+/*
+ * The module gives the answer to the copy; that of release 0.3 cannot.  A question without an answer
+ * takes long, so then those for all volumes wait.  Status says already that the copy has no leader.
+ */
 static int ask_for_members(struct pool *p, const u8 *uuid)
 {
-	ask_members_of(p->nl, POOLED_GROUP(p->name, uuid), &(struct raftblk_config){ 0 });
+	struct raftblk_config config;
+
+	if (p->nl->takes_changes && ask_members_of(p->nl, POOLED_GROUP(p->name, uuid), &config))
+		memory_put_off(p->memory, no_volume, CHORE_ASK, now_ms());
 	return EXIT_OK;
 }
 

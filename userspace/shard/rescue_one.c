@@ -21,9 +21,6 @@
 #include "rescue.h"
 #include "rescue_one.h"
 
-/* The shard may have given out node ids that this copy has not heard of. */
-#define IDS_AHEAD	1024
-
 /**
  * struct patient - the shard that is rescued
  * @lost: bit i: now.machine[i] has another copy of it
@@ -192,7 +189,7 @@ static int make_alone(struct patient *p)
 	ret = read_disk(&dev, true, f);
 	memcpy(uuid, f->super.uuid, sizeof(uuid));
 	f->vote.term += RAFTBLK_RESCUE_TERMS;
-	f->ckpt.applied.config.next_id += IDS_AHEAD;
+	f->ckpt.applied.config.next_id += RAFTBLK_RESCUE_IDS;
 	return ret ?: make_new_as(&dev, f, uuid, p->site->root.node_id) ?:
 	       find_forget_writers(&dev, f, &epoch);
 }

@@ -173,6 +173,18 @@ static inline bool raftblk_config_has_left(const struct raftblk_config *c, u32 i
 	return id && id < c->next_id && raftblk_config_find(c, id) < 0;
 }
 
+/* The rescue of a shard skips this many ids, because its copy may not know of later members. */
+#define RAFTBLK_RESCUE_IDS	1024
+
+/*
+ * Has member @id left, and was it not just skipped by a rescue?  A member that was skipped may have
+ * newer data than the group.
+ */
+static inline bool raftblk_config_has_outlived(const struct raftblk_config *c, u32 id)
+{
+	return raftblk_config_has_left(c, id) && c->next_id - id < RAFTBLK_RESCUE_IDS / 2;
+}
+
 /* Is @mask a majority of the incoming voters? */
 bool raftblk_config_quorum_new(const struct raftblk_config *c, u32 mask);
 

@@ -77,7 +77,7 @@ static void tell_own_copy(const struct raftblk_ask *q, const struct raftblk_conf
 
 	if (!copy)
 		return;
-	if (raftblk_config_has_left(committed, copy->super.node_id))
+	if (raftblk_config_has_outlived(committed, copy->super.node_id))
 		raftblk_group_was_removed(copy);
 	raftblk_group_put(copy);
 }

@@ -24,6 +24,9 @@ def run(lab):
     listed = nl.do('member-list', uuid=db)
     expect('the members', ([m['machine'] for m in listed['member']], listed['next-id']), ([1], 2))
     nl.refuses('unreachable', 'member-list', uuid=bytes(16))
+    Netlink(n1, POOL).do('member-list', uuid=db)
+    lab.sleep(1)
+    expect('the answer has ended a copy that is a member', n1.status(f'{POOL}/db')['removed'], False)
 
     lab.say('a program that knows only plain volumes changes nothing')
     for command in 'member-remove', 'fence':
