@@ -34,6 +34,14 @@ def go_round(node, device):
              timeout=120)
 
 
+def _fail_writes(node, metadata):
+    """The first block stays writable.  Otherwise the thin pool would fail all requests."""
+    for line in node.run(f'dmsetup table {metadata}').out.splitlines():
+        at, sectors, _, _, start = line.split()
+        spared = 4096 if at == '0' else 0
+        node.disks[0].ask(f'fail {int(start) * 512 + spared} {int(sectors) * 512 - spared} w')
+
+
 def drop_next_write(lab, node, thin_pool, metadata, write_one):
     """Fail a commit that the member has not asked for, between a write and the next checkpoint.
 
@@ -44,9 +52,7 @@ def drop_next_write(lab, node, thin_pool, metadata, write_one):
 
     lab.sleep(3)
     expect('the thin pool works', ' rw ' in status())
-    _, length, _, _, start = node.run(f'dmsetup table {metadata}').out.split()
-    # The first block stays writable.  Otherwise the thin pool would fail all requests.
-    node.disks[0].ask(f'fail {int(start) * 512 + 4096} {int(length) * 512 - 4096} w')
+    _fail_writes(node, metadata)
     # A request for the status commits.
     committer = node.spawn(f'while dmsetup status {thin_pool} | grep -q " rw "; do :; done')
     write_one()
@@ -65,10 +71,7 @@ def fail_commit(node, name):
 
     name: the thin pool's mapped device, without the suffix of its parts
     """
-    for line in node.run(f'dmsetup table {name}_tmeta').out.splitlines():
-        at, sectors, _, _, start = line.split()
-        spared = 4096 if at == '0' else 0
-        node.disks[0].ask(f'fail {int(start) * 512 + spared} {int(sectors) * 512 - spared} w')
+    _fail_writes(node, f'{name}_tmeta')
     node.run(f'dmsetup message {name}-tpool 0 create_thin 1000', check=False)
     node.disks[0].ask('good')
     expect('the thin pool', thin_state(node, name), ['ro', 'needs_check'])
