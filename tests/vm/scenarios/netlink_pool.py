@@ -26,7 +26,7 @@ def run(lab):
     nl.refuses('unreachable', 'member-list', uuid=bytes(16))
     Netlink(n1, POOL).do('member-list', uuid=db)
     lab.sleep(1)
-    expect('the answer has ended a copy that is a member', n1.status(f'{POOL}/db')['removed'], False)
+    expect('a member takes itself for removed', n1.status(f'{POOL}/db')['removed'], False)
 
     lab.say('a program that knows only plain volumes changes nothing')
     for command in 'member-remove', 'fence':

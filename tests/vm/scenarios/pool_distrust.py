@@ -65,7 +65,7 @@ def superblocks_are_lost(lab, n1):
 
 
 def repair_crashes(lab, n1):
-    """No tend runs, and nobody writes.  So only the manual's tag says that the thin pool has failed."""
+    """No tend runs, and nobody writes.  So only the tag shows that the thin pool has failed."""
     old_id = n1.status('db')['node_id']
     _pool.kill_tend(n1)
     fail_commit(n1, THIN)
