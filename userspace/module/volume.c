@@ -53,6 +53,13 @@ bool member_is_client(struct nl_volume *vol)
 	return vol->has.client_name;
 }
 
+bool member_hands_over(const struct nl_volume *vol)
+{
+	if (!vol->has.pool || vol->bare || !(vol->features & RAFTBLK_FEATURE_DEVICES))
+		return false;
+	return (vol->fault || vol->removed) && vol->diskless;
+}
+
 bool member_has_ticket(struct nl_volume *vol)
 {
 	return member_is_client(vol) && vol->node_id < RAFTBLK_MACHINE_IDS;

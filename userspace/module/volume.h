@@ -36,11 +36,7 @@ bool member_is_client(struct nl_volume *vol);
 bool member_has_ticket(struct nl_volume *vol);
 
 /* Is its device about to move to a client?  Any other one has ended with its copy. */
-static inline bool member_hands_over(const struct nl_volume *vol)
-{
-	return vol->has.pool && !vol->bare && (vol->features & RAFTBLK_FEATURE_DEVICES) &&
-	       (vol->fault || vol->removed) && vol->diskless;
-}
+bool member_hands_over(const struct nl_volume *vol);
 
 /* Can a service run here without leading?  A client shows features that its module lacks. */
 static inline bool volume_has_leases(const struct nl_volume *vol)
