@@ -74,7 +74,8 @@ int ask_join_group(struct nl *nl, const struct group *group, struct join *join,
 
 /*
  * Ask the leader of such a @group for its committed members: their ids, flags and machines, and the
- * next id.  The module also tells this machine's copy if that has left.  Return as ask_join_group().
+ * next id.  The module also tells this machine's copy if that has left.
+ * Return as ask_join_group().
  */
 int ask_members_of(struct nl *nl, const struct group *group, struct raftblk_config *config);
 

@@ -26,7 +26,7 @@ enum chore_kind {
 	CHORE_EXTEND,		/* enlarge the logical volume for wanted_size */
 	CHORE_RESIZE,		/* ask the group that this machine leads for wanted_size */
 	CHORE_UPGRADE,		/* ask it for the features that the pool has */
-	CHORE_ASK,		/* ask the leader for the members, so that a copy hears if it has left */
+	CHORE_ASK,		/* ask for the members, so that a copy hears if it has left */
 	CHORE_KINDS
 };
 

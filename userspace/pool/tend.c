@@ -85,8 +85,9 @@ static int free_copy(struct pool *p, const u8 *uuid, const struct pool_volume *v
 }
 
 /*
- * The module gives the answer to the copy; that of release 0.3 cannot.  A question without an answer
- * takes long, so then those for all volumes wait.  Status says already that the copy has no leader.
+ * The module gives the answer to the copy; that of release 0.3 cannot.  A question without an
+ * answer takes long, so then those for all volumes wait.  That is no failure to report, because
+ * status says already that the copy has no leader.
  */
 static int ask_for_members(struct pool *p, const u8 *uuid)
 {

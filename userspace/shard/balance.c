@@ -63,7 +63,8 @@ static bool leader_tells(struct mover *m, u32 shard)
 
 	/* With a module of release 0.3 the tool asks by itself, so the copy would hear nothing. */
 	if (!m->site->nl->takes_changes || !shard_leader(&m->now.shard[shard]) ||
-	    shard_copy(m->site->nl, name, shard, &copy) || copy->leader || copy->removed || copy->fault)
+	    shard_copy(m->site->nl, name, shard, &copy) ||
+	    copy->leader || copy->removed || copy->fault)
 		return false;
 	return !ask_members_of(m->site->nl, SHARD_GROUP(name, shard), &config) &&
 	       raftblk_config_has_outlived(&config, copy->node_id);
