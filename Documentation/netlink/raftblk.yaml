@@ -2415,7 +2415,8 @@ operations:
       value: 14
       doc: >-
         Ask the leader of a shard, or of a volume in a pool, for the committed members.  If they show
-        that this machine's copy has left, that copy stops as a removed member.
+        that this machine's copy has left, that copy stops as a removed member.  The answer stops no
+        copy from before the rescue of its shard, because such a copy may have newer data.
       attribute-set: change
       flags: [admin-perm]
       do:

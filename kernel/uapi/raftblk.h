@@ -743,7 +743,8 @@ enum raftblk_a_change {
  *	stays. With shards, the root comes last.
  * @RAFTBLK_CMD_MEMBER_LIST: Ask the leader of a shard, or of a volume in a pool, for the
  *	committed members. If they show that this machine's copy has left, that copy stops as a
- *	removed member.
+ *	removed member. The answer stops no copy from before the rescue of its shard, because
+ *	such a copy may have newer data.
  * @RAFTBLK_CMD_CHANGE: Take any other change to the leader, such as a new size, a setting
  *	or a new key.
  */

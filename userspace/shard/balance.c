@@ -95,8 +95,9 @@ static int free_copies(struct mover *m)
 			ret = free_copy(site, shard);
 		} else if (is_unlisted(m, shard)) {
 			fprintf(stderr, "Shard %u no longer lists the copy on %s. That copy has not heard so, "
-				"and is kept. If it has failed, run 'raftblk down %s', 'lvremove %s' and "
-				"'raftblk up %s'.\n", shard, site->lvm.lv[shard].path, site->root.name,
+				"and is kept. If the shard was rescued without it, it may have newer data. To "
+				"give it up, run 'raftblk down %s', 'lvremove %s' and 'raftblk up %s'.\n",
+				shard, site->lvm.lv[shard].path, site->root.name,
 				site->lvm.lv[shard].path, site->root.name);
 		}
 	}
