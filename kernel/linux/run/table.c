@@ -280,35 +280,34 @@ u32 raftblk_volume_generation(void)
 	return READ_ONCE(raftblk_generation);
 }
 
-struct raftblk_group *raftblk_volume_by_uuid(const u8 *uuid)
+/* Find a copy that has the machines of @root.  If @root is NULL, find a root. */
+static struct raftblk_group *find_by_uuid(const struct raftblk_group *root, const u8 *uuid)
 {
 	struct raftblk_group *grp, *found = NULL;
 
 	mutex_lock(&raftblk_volumes_lock);
-	list_for_each_entry(grp, &raftblk_volumes, link)
-		if (test_bit(RAFTBLK_GRP_UP, &grp->flags) && !raftblk_group_borrows(grp) &&
-		    !memcmp(grp->super.uuid, uuid, sizeof(grp->super.uuid)))
+	list_for_each_entry(grp, &raftblk_volumes, link) {
+		if (!test_bit(RAFTBLK_GRP_UP, &grp->flags) ||
+		    memcmp(grp->super.uuid, uuid, sizeof(grp->super.uuid)))
+			continue;
+		if (root ? raftblk_group_is_copy(grp) && grp->vol->cluster == root->vol->cluster :
+		    !raftblk_group_borrows(grp))
 			found = grp;
+	}
 	if (found)
 		raftblk_group_get(found);
 	mutex_unlock(&raftblk_volumes_lock);
 	return found;
 }
 
+struct raftblk_group *raftblk_volume_by_uuid(const u8 *uuid)
+{
+	return find_by_uuid(NULL, uuid);
+}
+
 struct raftblk_group *raftblk_copy_by_uuid(const struct raftblk_group *root, const u8 *uuid)
 {
-	struct raftblk_group *grp, *found = NULL;
-
-	mutex_lock(&raftblk_volumes_lock);
-	list_for_each_entry(grp, &raftblk_volumes, link)
-		if (test_bit(RAFTBLK_GRP_UP, &grp->flags) && raftblk_group_is_copy(grp) &&
-		    grp->vol->cluster == root->vol->cluster &&
-		    !memcmp(grp->super.uuid, uuid, sizeof(grp->super.uuid)))
-			found = grp;
-	if (found)
-		raftblk_group_get(found);
-	mutex_unlock(&raftblk_volumes_lock);
-	return found;
+	return find_by_uuid(root, uuid);
 }
 
 struct raftblk_group *raftblk_volume_find(const char *name, u32 first, u32 last)
