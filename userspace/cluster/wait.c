@@ -28,18 +28,15 @@ static int check_works(struct nl_volume *vol, const char *name)
 
 int member_wait_leader(struct nl *nl, const char *name)
 {
-	u64 until = now_ms() + LEADER_WAIT_MS;
-
-	while (now_ms() < until) {
+	for (u64 until = now_ms() + LEADER_WAIT_MS; now_ms() < until; usleep(POLL_MS * 1000)) {
 		struct nl_volume *vol __put = NULL;
 		int ret = nl_show(nl, name, &vol);
 
-		if (ret || !member_hands_over(vol)) {
-			ret = ret ?: check_works(vol, name);
-			if (ret || vol->leader)
-				return ret;
-		}
-		usleep(POLL_MS * 1000);
+		if (!ret && member_hands_over(vol))
+			continue;
+		ret = ret ?: check_works(vol, name);
+		if (ret || vol->leader)
+			return ret;
 	}
 	return fail(EXIT_TIMEOUT, "%s is up, but has no leader yet; 'raftblk status %s' shows why",
 		    name, name);
