@@ -4,7 +4,8 @@
 from rblab import thin
 
 import _shards
-from _common import each, expect
+import _thin_faults
+from _common import each
 from _page import commands, follow, type_on
 from _shards import GROUP, logical_volumes
 
@@ -217,22 +218,28 @@ def stand_in(node, command):
         udev_link(node, command.partition('/')[2])
 
 
-def repair_thin_pool(lab, node, up_fails=False):
+def type_repair(node, command, **how):
+    """Type `lvconvert --repair`.  If thin_repair crashes, follow the manual, and return False."""
+    repaired = _thin_faults.type_repair(node, command, **how)
+    if not repaired:
+        follow(node.lab, PAGE, 'If the repair fails', on=node)
+    return repaired
+
+
+def repair_thin_pool(node, up_fails=False):
     """Type the manual's repair.  The volume group needs room for two more metadata volumes.
 
     up_fails: the thin pool has the only copy of a volume, which is suspect now
     Return False if thin_repair has crashed.
     """
-    lab.allow(thin.CRASH_SAYS)
     repaired = True
     for _, command in commands('A thin pool that has failed', PAGE):
         if up_fails and command == f'raftblk up {POOL}':
             command = f'! {command}'
-        said = type_on(node, command, check='--repair' not in command)
-        if said.rc:
-            expect('why the repair has failed', 'failed (status:-1)' in said.err)
-            follow(lab, PAGE, 'If the repair fails', on=node)
-            repaired = False
+        if '--repair' in command:
+            repaired = type_repair(node, command)
+        else:
+            type_on(node, command)
     if not node.system:
         start_tend(node)
     return repaired

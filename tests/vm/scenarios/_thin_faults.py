@@ -1,7 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0
 """Making a thin pool drop a write that has succeeded."""
 
+from contextlib import contextmanager
+
+from rblab import thin
+
 from _common import expect
+from _page import type_on
 
 MIB = 1 << 20
 SAYS = (r'^device-mapper: ', r'^(Buffer )?I/O error,? (on )?dev (dm-|vd|raftblk)',
@@ -75,3 +80,21 @@ def fail_commit(node, name):
     node.run(f'dmsetup message {name}-tpool 0 create_thin 1000', check=False)
     node.disks[0].ask('good')
     expect('the thin pool', thin_state(node, name), ['ro', 'needs_check'])
+
+
+@contextmanager
+def crashing_repair(node):
+    """Debian 12's thin_repair crashes only in some runs.  This one always does."""
+    node.run('cd /usr/sbin && mv thin_repair /tmp && cat >thin_repair && chmod +x thin_repair',
+             input='#!/bin/sh\nkill -SEGV $$\n')
+    yield
+    node.run('mv /tmp/thin_repair /usr/sbin')
+
+
+def type_repair(node, command, **how):
+    """Type `lvconvert --repair`.  Return False if thin_repair has crashed."""
+    node.lab.allow(thin.CRASH_SAYS)
+    said = type_on(node, command, check=False, **how)
+    if said.rc:
+        expect('why the repair has failed', 'failed (status:-1)' in said.err)
+    return not said.rc

@@ -6,6 +6,7 @@ import re
 import _lvm
 import _pool
 from _common import expect
+from _page import type_on
 from _pool import POOL
 from _shards import GROUP, logical_volumes
 from _thin_faults import fail_commit, thin_state
@@ -38,13 +39,18 @@ def digest(node, name):
     return node.run(f'dd if={device} bs=1M count=1 iflag=direct | md5sum', timeout=120).out
 
 
-def type_advice(lab, node):
+def type_advice(node):
+    """Return False if thin_repair has crashed."""
     def advice():
         said = ' '.join(node.raftblk('status', POOL, check=False).out.split())
         return re.search(r'Next: there, run (.*?) Next: or give it up', said)
-    for command in re.findall(r"'(.*?)'", lab.wait(advice, 120, 'the advice', every=5)[1]):
-        lab.say(f'{node.name}# {command}')
-        node.run(command, input='y\n', timeout=300)
+    repaired = True
+    for command in re.findall(r"'(.*?)'", node.lab.wait(advice, 120, 'the advice', every=5)[1]):
+        if '--repair' in command:
+            repaired = _pool.type_repair(node, command, input='y\n')
+        else:
+            type_on(node, command, input='y\n')
+    return repaired
 
 
 def repair_thin_pool(lab, node):
@@ -53,11 +59,12 @@ def repair_thin_pool(lab, node):
         lab.say(f'the thin pool fails, and is repaired as the {name} says')
         fail_commit(node, THIN)
         before = set(logical_volumes(node))
-        repair(lab, node)
+        old_metadata = {f'{POOL}-thin_meta0'} if repair(node) else set()
         expect('the thin pool', thin_state(node, THIN), ['rw'])
-        expect('logical volumes', set(logical_volumes(node)), before | {f'{POOL}-thin_meta0'})
+        expect('logical volumes', set(logical_volumes(node)), before | old_metadata)
         node.run(f'test -b /dev/{GROUP}/other')
-        node.run(f'lvremove --yes {GROUP}/{POOL}-thin_meta0', timeout=120)
+        for left in old_metadata:
+            node.run(f'lvremove --yes {GROUP}/{left}', timeout=120)
         lab.wait(lambda: node.status(POOL)['state'] == 'ok', 60, 'tend to report the repair',
                  every=3)
 

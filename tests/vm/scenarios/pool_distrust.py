@@ -69,11 +69,8 @@ def repair_crashes(lab, n1):
     old_id = n1.status('db')['node_id']
     _pool.kill_tend(n1)
     fail_commit(n1, THIN)
-    n1.run('cd /usr/sbin && mv thin_repair /tmp && cat >thin_repair && chmod +x thin_repair',
-           input='#!/bin/sh\nkill -SEGV $$\n')
-    repaired = _pool.repair_thin_pool(lab, n1, up_fails=True)
-    n1.run('mv /tmp/thin_repair /usr/sbin')
-    expect('the repair succeeds', repaired, False)
+    with _thin_faults.crashing_repair(n1):
+        expect('the repair succeeds', _pool.repair_thin_pool(n1, up_fails=True), False)
     await_rebuilt(lab, n1, 'db', old_id)
     rescue_only_copy(n1)
 
@@ -86,7 +83,7 @@ def write_is_dropped(lab, n1):
     await_said(lab, n1, 'has failed')
     expect('n1 reads the write', holds(n1, db, 12, 'a'))
     _pool.kill_tend(n1)
-    _pool.repair_thin_pool(lab, n1, up_fails=True)
+    _pool.repair_thin_pool(n1, up_fails=True)
     await_rebuilt(lab, n1, 'db', old_id)
     await_said(lab, n1, 'holes')
     rescue_only_copy(n1)
@@ -112,7 +109,7 @@ def repair_goes_unseen(lab, n3):
     """As if thin_check had failed at boot.  Only what the repair leaves behind shows it."""
     old_id = n3.status(f'{POOL}/db')['node_id']
     _pool.kill_tend(n3)
-    _pool.repair_thin_pool(lab, n3)
+    _pool.repair_thin_pool(n3)
     await_rebuilt(lab, n3, 'db', old_id)
     new_id = n3.status(f'{POOL}/db')['node_id']
     down(n3)
@@ -120,10 +117,24 @@ def repair_goes_unseen(lab, n3):
     expect('the same repair counts twice', n3.status(f'{POOL}/db')['node_id'], new_id)
 
 
+def await_good_copies(lab, node, wanted):
+    lab.wait(lambda: wanted == {volume['name']: volume['good_copies']
+                                for volume in (_pool.catalog(node) or {}).get('volumes', [])},
+             120, f'status on {node.name} to count these good copies: {wanted}', every=3)
+
+
+def thin_pool_is_needed(lab, n1):
+    """pool.md lets a thin pool be removed only if each volume has good copies elsewhere."""
+    down(n1)
+    await_good_copies(lab, lab.node(2), {'db': 2, 'one': 0})
+    _pool.up(n1)
+
+
 def thin_pool_is_removed(lab, n3):
     """pool.md advises this if the repair fails."""
     old_id = n3.status(f'{POOL}/db')['node_id']
     down(n3)
+    await_good_copies(lab, lab.node(2), {'db': 2, 'one': 1})
     n3.run(f'DM_DISABLE_UDEV=1 lvm lvremove --yes {GROUP}/{POOL}-thin; : >/tmp/tend.log',
            timeout=120)
     _pool.up(n3)
@@ -140,7 +151,8 @@ def run(lab):
     write(n1, attach(n1, 'db'), 1, 'd')
     write(n1, attach(n1, 'one'), 1, 'o')
     for step, node in ((superblocks_are_lost, n1), (repair_crashes, n1), (write_is_dropped, n1),
-                       (zeroing_ends, n2), (repair_goes_unseen, n3), (thin_pool_is_removed, n3)):
+                       (zeroing_ends, n2), (repair_goes_unseen, n3), (thin_pool_is_needed, n1),
+                       (thin_pool_is_removed, n3)):
         lab.say(step.__name__.replace('_', ' '))
         step(lab, node)
     for node in lab:

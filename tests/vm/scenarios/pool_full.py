@@ -85,7 +85,7 @@ def fill_metadata(lab, n1, oracle):
            timeout=600)
     _pool.await_said(lab, n1, 'has failed, or is read-only')
     expect('writes that succeed', oracle.write(n1, count=1).wait(600).acks, 0)
-    _pool.repair_thin_pool(lab, n1, up_fails=True)
+    _pool.repair_thin_pool(n1, up_fails=True)
     refused(n1, f'rescue {POOL}/db --yes', 'may have holes')
     follow(lab, _pool.PAGE, 'Suspect copies')
     oracle.device = attach(n1, 'db')

@@ -6,8 +6,8 @@ from rblab import thin
 import _shards
 import _thin_faults
 from _common import DEVICE, VOLUME, await_ok, caught_up, expect, refused, up
-from _page import commands
-from _shards import GROUP
+from _page import commands, type_on
+from _shards import GROUP, logical_volumes
 from _thin_faults import drop_next_write, go_round, holds, write
 
 LAB = {'nodes': 3, 'disk': '128M'}
@@ -64,16 +64,32 @@ def write_is_dropped(lab):
 
 
 def repair(lab):
+    """The page says to go on if thin_repair crashes.  Return False then."""
     n1, n2, _ = lab
-    for who, command in commands('Replace the member', PAGE):
-        lab.say(f'{who}# {command}')
+    old_id, repaired = n1.status(VOLUME)['node_id'], True
+    for _, command in commands('Replace the member', PAGE):
         if command.startswith('raftblk join'):
             refused(n1, f'up {THIN}', 'may have lost data')
+            command = command.replace('--replace 1', f'--replace {old_id}')
             command += f' --token {n2.raftblk("token", VOLUME).out.strip()}'
-        lab.node(int(who[1])).run(f'DM_DISABLE_UDEV=1 {command}', timeout=300)
+        if '--repair' in command:
+            repaired = _thin_faults.type_repair(n1, command)
+        else:
+            type_on(n1, command)
     await_ok(n1, 120)
     expect('n1 reads its own disk', n1.status(VOLUME)['diskless'], False)
     expect('the write is there', holds(n1, DEVICE, 20, 'a'))
+    return repaired
+
+
+def repair_crashes(lab):
+    n1 = lab.node(1)
+    _thin_faults.fail_commit(n1, f'{GROUP}-thin')
+    write(n1, DEVICE, 22, 'c')
+    await_stop(lab, n1)
+    with _thin_faults.crashing_repair(n1):
+        expect('the repair succeeds', repair(lab), False)
+    expect('the last write is there', holds(n1, DEVICE, 22, 'c'))
 
 
 def zeroing_ends_while_up(lab):
@@ -103,10 +119,12 @@ def repair_while_down(n1):
     n1.raftblk('down', VOLUME)
     lvm(n1, f'lvcreate --size 4M --name thinner_meta0 {GROUP}')
     up(n1, THIN)
+    before = set(logical_volumes(n1))
     for _, command in commands('Replace the member', PAGE)[:-1]:
-        n1.run(f'DM_DISABLE_UDEV=1 {command}', timeout=300)
+        type_on(n1, command)
     refused(n1, f'up {THIN}', 'its thin pool was repaired')
-    lvm(n1, f'lvremove --yes {GROUP}/thin_meta1')
+    old_metadata, = set(logical_volumes(n1)) - before
+    lvm(n1, f'lvremove --yes {GROUP}/{old_metadata}')
     refused(n1, f'up {THIN}', 'may have lost data')
 
 
@@ -116,5 +134,6 @@ def run(lab):
     zeroing_ends_while_down(lab.node(1))
     write_is_dropped(lab)
     repair(lab)
+    repair_crashes(lab)
     zeroing_ends_while_up(lab)
     repair_while_down(lab.node(1))
