@@ -26,6 +26,35 @@ static bool was_told(struct site *site, u32 shard)
 	return !shard_copy(site->nl, site->root.name, shard, &copy) && copy->removed;
 }
 
+/* A rescue removes copies with a vote that may have newer data.  Without an answer, assume one. */
+static bool may_be_newer(struct site *site, u32 shard, struct nl_volume *copy)
+{
+	struct raftblk_config config;
+	bool votes = false;
+	u64 newest = 0;
+
+	list_for_each(member, copy->members) {
+		votes |= member->self && member->flags & (RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW);
+		newest = max(newest, member->id);
+	}
+	return votes && (ask_members_of(site->nl, SHARD_GROUP(site->root.name, shard), &config) ||
+			 raftblk_config_rescued_since(&config, newest));
+}
+
+/*
+ * Only the copy itself knows for certain that it was removed.  While the shard has no leader, even
+ * an old copy may be the last one.
+ */
+static bool is_obsolete(struct mover *m, u32 shard)
+{
+	struct nl_volume *copy __put = NULL;
+	struct site *site = m->site;
+
+	return shard_leader(&m->now.shard[shard]) &&
+	       !shard_copy(site->nl, site->root.name, shard, &copy) && copy->removed &&
+	       !may_be_newer(site, shard, copy);
+}
+
 /* Does the shard work, and list no copy with a vote on this machine? */
 static bool does_without(const struct mover *m, u32 shard)
 {
@@ -35,18 +64,14 @@ static bool does_without(const struct mover *m, u32 shard)
 	return shard_leader(s) && (!own || own->arrives);
 }
 
-/*
- * Only the copy itself knows for certain that it was removed.  While the shard has no leader, even
- * an old copy may be the last one.
- */
 static bool may_be_freed(struct mover *m, u32 shard)
 {
-	return lvm_has(&m->site->lvm, shard) && shard_leader(&m->now.shard[shard]) &&
-	       (was_told(m->site, shard) ||
+	return lvm_has(&m->site->lvm, shard) &&
+	       (is_obsolete(m, shard) ||
 		(does_without(m, shard) && site_copy_is_blank(m->site, shard)));
 }
 
-/* Is there a copy that the shard does not list, and that has not heard so? */
+/* Is there a copy that the shard does not list, and that has to be kept? */
 static bool is_unlisted(struct mover *m, u32 shard)
 {
 	return lvm_has(&m->site->lvm, shard) && does_without(m, shard) &&
@@ -88,16 +113,17 @@ static int free_copies(struct mover *m)
 	for (u32 shard = 1; shard <= site->root.shards && !ret; shard++) {
 		bool has_left = leader_tells(m, shard);
 
-		while ((has_left ? !was_told(site, shard) : is_unlisted(m, shard)) &&
+		while (!was_told(site, shard) && (has_left || is_unlisted(m, shard)) &&
 		       site_copy_is_up(site, shard) && now_ms() < until)
 			usleep(POLL_MS * 1000);
 		if (may_be_freed(m, shard)) {
 			ret = free_copy(site, shard);
 		} else if (is_unlisted(m, shard)) {
-			fprintf(stderr, "Shard %u no longer lists the copy on %s. That copy has not heard so, "
-				"and is kept. If the shard was rescued without it, it may have newer data. To "
-				"give it up, run 'raftblk down %s', 'lvremove %s' and 'raftblk up %s'.\n",
-				shard, site->lvm.lv[shard].path, site->root.name,
+			fprintf(stderr, "Shard %u no longer lists the copy on %s. That copy %sis kept. If the "
+				"shard was rescued without it, it may have newer data. To give it up, run "
+				"'raftblk down %s', 'lvremove %s' and 'raftblk up %s'.\n",
+				shard, site->lvm.lv[shard].path,
+				was_told(site, shard) ? "" : "has not heard so, and ", site->root.name,
 				site->lvm.lv[shard].path, site->root.name);
 		}
 	}
@@ -132,9 +158,8 @@ static bool is_called_off(const struct mover *m)
 /* Another machine may just have taken this one's copy of the same shard. */
 static int take_step(struct mover *m, const struct step *step)
 {
-	bool frees = shard_leader(&m->now.shard[step->shard]) && was_told(m->site, step->shard);
-
-	return (frees ? free_copy(m->site, step->shard) : EXIT_OK) ?: move_step(m, step);
+	return (is_obsolete(m, step->shard) ? free_copy(m->site, step->shard) : EXIT_OK) ?:
+	       move_step(m, step);
 }
 
 /* A shard that cannot be changed must not keep the others from getting their copies back. */

@@ -176,13 +176,19 @@ static inline bool raftblk_config_has_left(const struct raftblk_config *c, u32 i
 /* The rescue of a shard skips this many ids, because its copy may not know of later members. */
 #define RAFTBLK_RESCUE_IDS	1024
 
+/* May a rescue have come after @id was given out? */
+static inline bool raftblk_config_rescued_since(const struct raftblk_config *c, u32 id)
+{
+	return c->next_id - id >= RAFTBLK_RESCUE_IDS / 2;
+}
+
 /*
  * Has member @id left, and was it not just skipped by a rescue?  A member that was skipped may have
  * newer data than the group.
  */
 static inline bool raftblk_config_has_outlived(const struct raftblk_config *c, u32 id)
 {
-	return raftblk_config_has_left(c, id) && c->next_id - id < RAFTBLK_RESCUE_IDS / 2;
+	return raftblk_config_has_left(c, id) && !raftblk_config_rescued_since(c, id);
 }
 
 /* Is @mask a majority of the incoming voters? */

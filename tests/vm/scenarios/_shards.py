@@ -2,9 +2,11 @@
 """Volumes with shards.  Each machine's disks are one volume group."""
 
 import json
+import re
 from collections import Counter
 
-from _common import VOLUME, each
+from _common import VOLUME, each, expect
+from _page import type_on
 
 GROUP = 'vg'
 ROOT = f'/dev/{GROUP}/{VOLUME}-root'
@@ -66,6 +68,15 @@ def logical_volumes(node):
     said = node.run('lvm lvs --reportformat json --units b --nosuffix -o lv_name,lv_size '
                     '--config \'devices{filter=["r|raftblk|"]}\'', timeout=120).out
     return {lv['lv_name']: int(lv['lv_size']) for lv in json.loads(said)['report'][0]['lv']}
+
+
+def give_up_copy(node, warning):
+    """Type the commands with which `balance` says to give up the copy of shard 1."""
+    copy = f'{VOLUME}-shard-1'
+    expect('the copy is kept', copy in logical_volumes(node))
+    for command in re.findall("'(.*?)'", re.search('To give it up.*', warning)[0]):
+        type_on(node, re.sub('^lv', 'lvm lv', command), input='y\n')
+    expect('the copy is kept after the advice', copy in logical_volumes(node), False)
 
 
 def up(node):

@@ -4,19 +4,15 @@
 `balance` keeps the copy, and says how to give it up.
 """
 
-import re
-
 import _shards
 from _common import DEVICE, VOLUME, expect
 from _page import type_on
-from _shards import balance, copy_path, logical_volumes, places
+from _shards import balance, copy_path, places
 from _thin_faults import holds, write
 
 LAB = {'nodes': 4, 'disk': '64M'}
 TIMEOUT = 600
 LONG = True
-
-COPY = f'{VOLUME}-shard-1'
 
 
 def run(lab):
@@ -37,8 +33,5 @@ def run(lab):
 
     said = type_on(n3, f'raftblk balance {VOLUME}').err
     expect('balance warns', 'it may have newer data' in said)
-    expect('the copy is kept', COPY in logical_volumes(n3))
-    for command in re.findall("'(.*?)'", said.partition('To give it up')[2]):
-        type_on(n3, re.sub('^lv', 'lvm lv', command), input='y\n')
-    expect('the copy is kept after the advice', COPY in logical_volumes(n3), False)
+    _shards.give_up_copy(n3, said)
     expect('the data', holds(n3, DEVICE, 0, 'a', timeout=120))
