@@ -6,7 +6,7 @@ from rblab import thin
 import _shards
 import _thin_faults
 from _common import each
-from _page import commands, follow, type_on
+from _page import commands, type_on
 from _shards import GROUP, logical_volumes
 
 POOL = 'tank'
@@ -218,12 +218,10 @@ def stand_in(node, command):
         udev_link(node, command.partition('/')[2])
 
 
-def type_repair(node, command, **how):
-    """Type `lvconvert --repair`.  If thin_repair crashes, follow the manual, and return False."""
-    repaired = _thin_faults.type_repair(node, command, **how)
-    if not repaired:
-        follow(node.lab, PAGE, 'If the repair fails', on=node)
-    return repaired
+def type_repair(node, lines, **how):
+    """Type a repair.  If thin_repair crashes, follow the manual, and return False."""
+    remedy = [command for _, command in commands('If the repair fails', PAGE)]
+    return _thin_faults.type_repair(node, lines, remedy, **how)
 
 
 def repair_thin_pool(node, up_fails=False):
@@ -232,14 +230,9 @@ def repair_thin_pool(node, up_fails=False):
     up_fails: the thin pool has the only copy of a volume, which is suspect now
     Return False if thin_repair has crashed.
     """
-    repaired = True
-    for _, command in commands('A thin pool that has failed', PAGE):
-        if up_fails and command == f'raftblk up {POOL}':
-            command = f'! {command}'
-        if '--repair' in command:
-            repaired = type_repair(node, command)
-        else:
-            type_on(node, command)
+    repaired = type_repair(node, (
+        f'! {command}' if up_fails and command == f'raftblk up {POOL}' else command
+        for _, command in commands('A thin pool that has failed', PAGE)))
     if not node.system:
         start_tend(node)
     return repaired

@@ -91,10 +91,18 @@ def crashing_repair(node):
     node.run('mv /tmp/thin_repair /usr/sbin')
 
 
-def type_repair(node, command, **how):
-    """Type `lvconvert --repair`.  Return False if thin_repair has crashed."""
+def type_repair(node, lines, after_crash=(), **how):
+    """Type the commands of a repair.  Return False if thin_repair has crashed.
+
+    after_crash: the commands that then follow `lvconvert --repair`
+    """
     node.lab.allow(thin.CRASH_SAYS)
-    said = type_on(node, command, check=False, **how)
-    if said.rc:
-        expect('why the repair has failed', 'failed (status:-1)' in said.err)
-    return not said.rc
+    repaired = True
+    for command in lines:
+        said = type_on(node, command, check='--repair' not in command, **how)
+        if '--repair' in command and said.rc:
+            expect('why the repair has failed', 'failed (status:-1)' in said.err)
+            repaired = False
+            for remedy in after_crash:
+                type_on(node, remedy, **how)
+    return repaired

@@ -6,7 +6,6 @@ import re
 import _lvm
 import _pool
 from _common import expect
-from _page import type_on
 from _pool import POOL
 from _shards import GROUP, logical_volumes
 from _thin_faults import fail_commit, thin_state
@@ -44,13 +43,8 @@ def type_advice(node):
     def advice():
         said = ' '.join(node.raftblk('status', POOL, check=False).out.split())
         return re.search(r'Next: there, run (.*?) Next: or give it up', said)
-    repaired = True
-    for command in re.findall(r"'(.*?)'", node.lab.wait(advice, 120, 'the advice', every=5)[1]):
-        if '--repair' in command:
-            repaired = _pool.type_repair(node, command, input='y\n')
-        else:
-            type_on(node, command, input='y\n')
-    return repaired
+    lines = re.findall(r"'(.*?)'", node.lab.wait(advice, 120, 'the advice', every=5)[1])
+    return _pool.type_repair(node, lines, input='y\n', timeout=300)
 
 
 def repair_thin_pool(lab, node):

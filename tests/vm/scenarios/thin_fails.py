@@ -66,16 +66,12 @@ def write_is_dropped(lab):
 def repair(lab):
     """The page says to go on if thin_repair crashes.  Return False then."""
     n1, n2, _ = lab
-    old_id, repaired = n1.status(VOLUME)['node_id'], True
-    for _, command in commands('Replace the member', PAGE):
-        if command.startswith('raftblk join'):
-            refused(n1, f'up {THIN}', 'may have lost data')
-            command = command.replace('--replace 1', f'--replace {old_id}')
-            command += f' --token {n2.raftblk("token", VOLUME).out.strip()}'
-        if '--repair' in command:
-            repaired = _thin_faults.type_repair(n1, command)
-        else:
-            type_on(n1, command)
+    old_id = n1.status(VOLUME)['node_id']
+    *lines, join = (command for _, command in commands('Replace the member', PAGE))
+    repaired = _thin_faults.type_repair(n1, lines, timeout=300)
+    refused(n1, f'up {THIN}', 'may have lost data')
+    join = join.replace('--replace 1', f'--replace {old_id}')
+    type_on(n1, f'{join} --token {n2.raftblk("token", VOLUME).out.strip()}', timeout=300)
     await_ok(n1, 120)
     expect('n1 reads its own disk', n1.status(VOLUME)['diskless'], False)
     expect('the write is there', holds(n1, DEVICE, 20, 'a'))
@@ -121,7 +117,7 @@ def repair_while_down(n1):
     up(n1, THIN)
     before = set(logical_volumes(n1))
     for _, command in commands('Replace the member', PAGE)[:-1]:
-        type_on(n1, command)
+        type_on(n1, command, timeout=300)
     refused(n1, f'up {THIN}', 'its thin pool was repaired')
     old_metadata, = set(logical_volumes(n1)) - before
     lvm(n1, f'lvremove --yes {GROUP}/{old_metadata}')
