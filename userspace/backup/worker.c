@@ -133,6 +133,8 @@ static void serve(const struct worker *w, int socket)
 	struct request r;
 	sigset_t stop;
 
+	/* The maps of a large volume are mostly untouched, and huge pages would fill them in. */
+	prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0);
 	chain = (struct chain){ .dir = -1, .lock = -1 };
 	sigemptyset(&stop);
 	sigaddset(&stop, STOP_SIGNAL);
