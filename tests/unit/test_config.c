@@ -167,8 +167,21 @@ TEST(config_change, "config: into a joint configuration and out of it")
 	CHECK(raftblk_config_has_left(&c, 1) && !raftblk_config_has_left(&c, 4));
 	CHECK(raftblk_config_has_outlived(&c, 1));
 	CHECK(!raftblk_config_has_outlived(&c, 2) && !raftblk_config_has_outlived(&c, 4));
-	c.next_id += RAFTBLK_RESCUE_IDS;	/* member 4 may have joined before, and have newer data */
+	raftblk_config_skip_ids(&c, 16);	/* member 4 may exist, and have newer data */
 	CHECK(raftblk_config_has_left(&c, 4) && !raftblk_config_has_outlived(&c, 4));
+}
+
+TEST(config_two_rescues, "config: a rescue does not outlive the members of a rescue that it missed")
+{
+	for (u32 one = 1; one <= 16; one++) {
+		for (u32 other = 1; other <= 16; other++) {
+			struct raftblk_config first = { .next_id = 4 }, second = { .next_id = 5 };
+
+			raftblk_config_skip_ids(&first, one);
+			raftblk_config_skip_ids(&second, other);
+			CHECK_EQ(raftblk_config_has_outlived(&second, first.next_id), one == other);
+		}
+	}
 }
 
 TEST(config_leave, "config: members leave, lose their vote, are replaced")

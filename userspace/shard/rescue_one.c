@@ -189,7 +189,7 @@ static int make_alone(struct patient *p)
 	ret = read_disk(&dev, true, f);
 	memcpy(uuid, f->super.uuid, sizeof(uuid));
 	f->vote.term += RAFTBLK_RESCUE_TERMS;
-	f->ckpt.applied.config.next_id += RAFTBLK_RESCUE_IDS;
+	raftblk_config_skip_ids(&f->ckpt.applied.config, p->site->root.node_id);
 	return ret ?: make_new_as(&dev, f, uuid, p->site->root.node_id) ?:
 	       find_forget_writers(&dev, f, &epoch);
 }

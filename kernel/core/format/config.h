@@ -173,8 +173,17 @@ static inline bool raftblk_config_has_left(const struct raftblk_config *c, u32 i
 	return id && id < c->next_id && raftblk_config_find(c, id) < 0;
 }
 
-/* The rescue of a shard skips this many ids, because its copy may not know of later members. */
+/* The rescue of a shard skips a multiple of this, because its copy may not know of later ids. */
 #define RAFTBLK_RESCUE_IDS	1024
+
+/*
+ * The copy may have missed a rescue on another machine, too.  So @machine chooses the multiple, and
+ * the two rescues do not give out the same ids.
+ */
+static inline void raftblk_config_skip_ids(struct raftblk_config *c, u32 machine)
+{
+	c->next_id += RAFTBLK_RESCUE_IDS * (1 + machine % 16);
+}
 
 /* May a rescue have come after @id was given out? */
 static inline bool raftblk_config_rescued_since(const struct raftblk_config *c, u32 id)
