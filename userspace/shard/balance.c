@@ -26,33 +26,38 @@ static bool was_told(struct site *site, u32 shard)
 	return !shard_copy(site->nl, site->root.name, shard, &copy) && copy->removed;
 }
 
-/* A rescue removes copies with a vote that may have newer data.  Without an answer, assume one. */
-static bool may_be_newer(struct site *site, u32 shard, struct nl_volume *copy)
-{
-	struct raftblk_config config;
-	bool votes = false;
-	u64 newest = 0;
-
-	list_for_each(member, copy->members) {
-		votes |= member->self && member->flags & (RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW);
-		newest = max(newest, member->id);
-	}
-	return votes && (ask_members_of(site->nl, SHARD_GROUP(site->root.name, shard), &config) ||
-			 raftblk_config_rescued_since(&config, newest));
-}
+/* What follows from a removal of which this machine's copy has heard */
+enum removal {
+	REMOVAL_NONE,
+	REMOVAL_FREES,
+	REMOVAL_BY_RESCUE,	/* the copy may have newer data than the shard */
+	REMOVAL_UNCLEAR,	/* the leader has not said which of these two it is */
+};
 
 /*
  * Only the copy itself knows for certain that it was removed.  While the shard has no leader, even
  * an old copy may be the last one.
  */
-static bool is_obsolete(struct mover *m, u32 shard)
+static enum removal find_removal(struct mover *m, u32 shard)
 {
+	const char *name = m->site->root.name;
 	struct nl_volume *copy __put = NULL;
-	struct site *site = m->site;
+	struct raftblk_config config;
+	bool votes = false;
+	u64 newest = 0;
 
-	return shard_leader(&m->now.shard[shard]) &&
-	       !shard_copy(site->nl, site->root.name, shard, &copy) && copy->removed &&
-	       !may_be_newer(site, shard, copy);
+	if (!shard_leader(&m->now.shard[shard]) || shard_copy(m->site->nl, name, shard, &copy) ||
+	    !copy->removed)
+		return REMOVAL_NONE;
+	list_for_each(member, copy->members) {
+		votes |= member->self && member->flags & (RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW);
+		newest = max(newest, member->id);
+	}
+	if (!votes)
+		return REMOVAL_FREES;
+	if (ask_members_of(m->site->nl, SHARD_GROUP(name, shard), &config))
+		return REMOVAL_UNCLEAR;
+	return raftblk_config_rescued_since(&config, newest) ? REMOVAL_BY_RESCUE : REMOVAL_FREES;
 }
 
 /* Does the shard work, and list no copy with a vote on this machine? */
@@ -64,19 +69,19 @@ static bool does_without(const struct mover *m, u32 shard)
 	return shard_leader(s) && (!own || own->arrives);
 }
 
-static bool may_be_freed(struct mover *m, u32 shard)
+/* Is there a logical volume without a superblock, which the shard does not need? */
+static bool is_blank(struct mover *m, u32 shard)
 {
-	return lvm_has(&m->site->lvm, shard) &&
-	       (is_obsolete(m, shard) ||
-		(does_without(m, shard) && site_copy_is_blank(m->site, shard)));
+	return lvm_has(&m->site->lvm, shard) && does_without(m, shard) &&
+	       site_copy_is_blank(m->site, shard);
 }
 
-/* Is there a copy that the shard does not list, and that has to be kept? */
+/* Is there a copy that the shard does not list, and that has not heard so? */
 static bool is_unlisted(struct mover *m, u32 shard)
 {
 	return lvm_has(&m->site->lvm, shard) && does_without(m, shard) &&
 	       !shard_holder_on(&m->now.shard[shard], m->site->root.node_id) &&
-	       !may_be_freed(m, shard);
+	       !was_told(m->site, shard) && !is_blank(m, shard);
 }
 
 /* A copy dials only the members that it knows.  If all have left, the leader's answer tells it. */
@@ -104,6 +109,21 @@ static int free_copy(struct site *site, u32 shard)
 	return site_free_copy(site, shard);
 }
 
+static void tell_kept(const struct site *site, u32 shard, enum removal removal)
+{
+	const char *name = site->root.name, *path = site->lvm.lv[shard].path;
+
+	if (removal == REMOVAL_UNCLEAR) {
+		fprintf(stderr, "The old copy on %s is kept, because the leader of shard %u does not "
+			"answer. Run 'raftblk balance %s' again later.\n", path, shard, name);
+		return;
+	}
+	fprintf(stderr, "Shard %u no longer lists the copy on %s. That copy %sis kept. If the shard was "
+		"rescued without it, it may have newer data. To give it up, run 'raftblk down %s', "
+		"'lvremove %s' and 'raftblk up %s'.\n", shard, path,
+		removal ? "" : "has not heard so, and ", name, path, name);
+}
+
 static int free_copies(struct mover *m)
 {
 	u64 until = now_ms() + TOLD_MS;
@@ -112,20 +132,16 @@ static int free_copies(struct mover *m)
 
 	for (u32 shard = 1; shard <= site->root.shards && !ret; shard++) {
 		bool has_left = leader_tells(m, shard);
+		enum removal removal;
 
-		while (!was_told(site, shard) && (has_left || is_unlisted(m, shard)) &&
+		while ((has_left ? !was_told(site, shard) : is_unlisted(m, shard)) &&
 		       site_copy_is_up(site, shard) && now_ms() < until)
 			usleep(POLL_MS * 1000);
-		if (may_be_freed(m, shard)) {
+		removal = lvm_has(&site->lvm, shard) ? find_removal(m, shard) : REMOVAL_NONE;
+		if (removal == REMOVAL_FREES || (!removal && is_blank(m, shard)))
 			ret = free_copy(site, shard);
-		} else if (is_unlisted(m, shard)) {
-			fprintf(stderr, "Shard %u no longer lists the copy on %s. That copy %sis kept. If the "
-				"shard was rescued without it, it may have newer data. To give it up, run "
-				"'raftblk down %s', 'lvremove %s' and 'raftblk up %s'.\n",
-				shard, site->lvm.lv[shard].path,
-				was_told(site, shard) ? "" : "has not heard so, and ", site->root.name,
-				site->lvm.lv[shard].path, site->root.name);
-		}
+		else if (removal || is_unlisted(m, shard))
+			tell_kept(site, shard, removal);
 	}
 	return ret;
 }
@@ -158,7 +174,12 @@ static bool is_called_off(const struct mover *m)
 /* Another machine may just have taken this one's copy of the same shard. */
 static int take_step(struct mover *m, const struct step *step)
 {
-	return (is_obsolete(m, step->shard) ? free_copy(m->site, step->shard) : EXIT_OK) ?:
+	enum removal removal = find_removal(m, step->shard);
+
+	if (removal > REMOVAL_FREES && step->kind != STEP_DROP)
+		return fail(REFUSED(DAMAGED), "%s, shard %u: this machine takes no new copy while it keeps the "
+			    "old one, which may have newer data", m->site->root.name, step->shard);
+	return (removal == REMOVAL_FREES ? free_copy(m->site, step->shard) : EXIT_OK) ?:
 	       move_step(m, step);
 }
 
@@ -203,7 +224,8 @@ static int stand_in(struct mover *m)
 	m->stands_in = true;
 	for (u32 shard = 1; shard <= m->now.shards; shard++) {
 		if (!plan_stand_in(&m->now, m->site->root.node_id, shard, &step) ||
-		    is_unlisted(m, shard) || is_called_off(m))
+		    is_unlisted(m, shard) || find_removal(m, shard) > REMOVAL_FREES ||
+		    is_called_off(m))
 			continue;
 		print_step(&m->now, &step);
 		puts(", because no other machine has begun to");
@@ -469,7 +491,7 @@ int balance_show(struct site *site, u32 drain)
 		printf("%s%s has %u of %u shards, and should have %u\n", o->host, o->away ? " (away)" : "",
 		       placement_count(p, o->id), p->shards, then);
 		for (u32 shard = 1; shard <= p->shards && o->id == site->root.node_id; shard++)
-			if (may_be_freed(&m, shard))
+			if (find_removal(&m, shard) == REMOVAL_FREES || is_blank(&m, shard))
 				printf("  shard %u: freeing %s\n", shard, site->lvm.lv[shard].path);
 		for (u32 step = 0; step < nr; step++) {
 			printf("  ");

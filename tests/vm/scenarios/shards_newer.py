@@ -70,7 +70,8 @@ def run(lab):
     lab.say(newer.raftblk('status', VOLUME, check=False).out)
     said = type_on(newer, f'raftblk balance {VOLUME}', check=False)
     expect('balance frees the newer copy', 'freeing' in said.out, False)
-    expect('balance warns', 'newer data' in said.err)
+    expect('balance warns', 'it may have newer data' in said.err)
+    expect('balance calls the copy broken', 'does not work' in said.err, False)
 
     _shards.give_up_copy(newer, said.err)
     for number in 4, 5:
