@@ -50,7 +50,8 @@ class Receiver:
 
     def moves(self):
         """Check that it continued where it was."""
-        start = self.look()[1]
+        going, start = self.look()
+        expect('the interruption came before the end of the catch-up', going)
         self.lab.wait(lambda: self.look()[1] > start, 60, 'the catch-up to go on')
 
     def new_life(self):
@@ -120,7 +121,7 @@ def run(lab):
     lab.say(f'it is back at {done} %')
     behind.moves()
 
-    behind.reach(75)
+    behind.reach(60)
     lab.say('the leader, and with it the writer, loses power')
     n1.kill()
     writer.died()
