@@ -12,6 +12,7 @@ LINK = f'/dev/raftblk/{VOLUME}'
 DRIVER = '/sys/bus/virtio/drivers/virtio_blk'
 SAYS = (r'^raftblk\d \(vol0\): \w+ on /dev/vd\w failed: error \d+; check the disk$',
         r'^raftblk\d \(vol0\): this member has stopped: error \d+; check /dev/vd',
+        r'^raftblk\d \(vol0\): sectors \d+ to \d+ of the volume are lost: /dev/vd\w cannot read',
         r'^(Buffer )?I/O error.* dev (vd\w|raftblk\d)',
         r'attempt to access beyond end of device$', r'^vd\w: rw=')
 
@@ -32,6 +33,7 @@ def replug(node, key, write):
     slot = node.run(f'basename $(readlink -f /sys/block/{old[5:]}/device)').out.strip()
     node.run(f'echo {slot} >{DRIVER}/unbind')
     if write:
+        node.run(f'dd if={LINK} of=/dev/null bs=4k count=1 iflag=direct', check=False)
         node.run(f'dd if=/dev/zero of={LINK} bs=4k seek=9 count=1 oflag=direct', check=False)
         node.lab.wait(lambda: state(node).get('fault'), 60, 'the member to stop')
     node.run(f'echo {slot} >{DRIVER}/bind')
@@ -42,6 +44,8 @@ def is_back(lab, node, key, old):
     lab.wait(lambda: state(node).get(key, old) != old, 120, 'the member to come back')
     expect('failed units', failed_units(node), [])
     expect('its data', node.run(f'head -c 5 {LINK}').out, 'kept\n')
+    node.run(f'dd if={LINK} of=/dev/null bs=1M iflag=direct')
+    lab.wait(lambda: not state(node)['lost_blocks'], 60, 'no block to count as lost')
 
 
 def snapshot(node):
