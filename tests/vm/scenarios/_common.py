@@ -179,11 +179,13 @@ def heal(lab):
     caught_up(lab)
 
 
-def finish(lab, members=None):
+def finish(lab, members=None, force=False):
     """Wait until all members are level, take all down, and check that their data is equal."""
     caught_up(lab, members=members)
     if os.environ.get('MAPS'):
         pause(2)        # they are as of the checkpoint, which comes when it has been quiet
+    if force:
+        each(lab, lambda node: node.raftblk('down', VOLUME, '--force'))
     lab.unload_all()
     for node in lab:
         leaks = node.check_kmemleak()

@@ -62,4 +62,4 @@ def run(lab):
     for i in range(32):     # Living holders would ask more often than this machine can answer.
         lock_and_die(n1, f'job{i}')
     expect('the 33rd', lock(n3, 'job32 -n -- true').rc, 9)
-    finish(lab)
+    finish(lab, force=True)     # The locks stay for an hour, so `down` may refuse.
