@@ -13,6 +13,11 @@ from _thin_faults import holds, write
 LAB = {'nodes': 5, 'disk': '64M'}
 TIMEOUT = 900
 LONG = True
+VARIANTS = {
+    'shards_newer_learner': {
+        'TITLE': 'The newer copy of a rescued shard is a learner that was filled from the log.',
+        'ARGS': {'learner': True}},
+}
 
 
 def while_down(node, command):
@@ -20,10 +25,18 @@ def while_down(node, command):
     type_on(node, command, timeout=120)
 
 
-def rescue_older_copy(lab):
-    """Return the machine with the newer copy."""
+def own_copy(node):
+    return node.status(VOLUME)['groups'][0].get('copy')
+
+
+def stores_b(node):
+    search = f"dd if={copy_path(1)} bs=1M iflag=direct | tr -d '\\0' | grep -qF {'b' * 64}"
+    return not node.run(search, check=False, timeout=120).rc
+
+
+def leave_newer_voter(lab):
+    """n3 gets its older copy back, and n1 and n2 are lost.  Return the machine with the newer."""
     n1, n2, n3, n4, n5 = lab
-    write(n1, DEVICE, 0, 'a')
     while_down(n3, f'cp {copy_path(1)} /tmp/older')
     n3.raftblk('up', VOLUME, timeout=300)
     await_copies(lab, n4)
@@ -37,13 +50,35 @@ def rescue_older_copy(lab):
     while_down(newer, f'lvm lvchange --permission r {copy_path(1)}')
     for node in n1, n2:
         node.kill()
-    for node in newer, n3:
-        node.raftblk('up', VOLUME, check=False, timeout=300)
+    newer.raftblk('up', VOLUME, check=False, timeout=300)
+    return newer
+
+
+def leave_newer_learner(lab):
+    """n4 is to replace n3.  n1 and n2 are lost when it has the write of b, but not the whole log."""
+    n1, n2, n3, n4, _ = lab
+    n3.raftblk('down', VOLUME, timeout=120)
+    write(n1, DEVICE, 0, 'b')
+    n1.run(f'dd if=/dev/urandom of={DEVICE} bs=64k seek=16 count=64 iflag=fullblock oflag=direct',
+           timeout=120)
+    _shards.await_away(lab, n4, n3)
+    for node in n1, n2:
+        lab.slow(node.number, n4.number, rate=1)
+    filling = n4.spawn(['raftblk', 'balance', VOLUME])
+    lab.wait(lambda: own_copy(n4) and stores_b(n4), 120, 'n4 to store b', every=1)
+    for victim in n1, n2, filling:
+        victim.kill()
+    lab.heal()
+    return n4
+
+
+def rescue_older_copy(lab):
+    n1, n2, n3, _, _ = lab
+    n3.raftblk('up', VOLUME, check=False, timeout=300)
     for node in n1, n2:
         _shards.await_away(lab, n3, node)
     type_on(n3, f'raftblk rescue {copy_path(1)} --force --yes', timeout=300)
     expect('the rescued shard has the older data', holds(n3, DEVICE, 0, 'a', timeout=120))
-    return newer
 
 
 def move_rescued_copy(lab):
@@ -58,15 +93,18 @@ def move_rescued_copy(lab):
     expect('the logical volumes of n3', list(_shards.logical_volumes(n3)), [f'{VOLUME}-root'])
 
 
-def run(lab):
+def run(lab, learner=False):
     lab.allow(*_shards.REMOVED_SAYS)
-    await_copies(lab, _shards.form(lab, shards=1, size='8M'))
-    newer = rescue_older_copy(lab)
+    await_copies(lab, _shards.form(lab, shards=1, size='8M', log='16M' if learner else '4M'))
+    write(lab.node(1), DEVICE, 0, 'a')
+    newer = leave_newer_learner(lab) if learner else leave_newer_voter(lab)
+    rescue_older_copy(lab)
 
-    while_down(newer, f'lvm lvchange --permission rw {copy_path(1)}')
-    newer.raftblk('up', VOLUME, check=False, timeout=300)
-    lab.wait(lambda: newer.status(VOLUME)['groups'][0]['copy']['removed'], 60,
-             'the newer copy to hear of its removal', every=1)
+    if not learner:
+        while_down(newer, f'lvm lvchange --permission rw {copy_path(1)}')
+        newer.raftblk('up', VOLUME, check=False, timeout=300)
+    lab.wait(lambda: own_copy(newer)['removed'], 60, 'the newer copy to hear of its removal',
+             every=1)
     lab.say(newer.raftblk('status', VOLUME, check=False).out)
     said = type_on(newer, f'raftblk balance {VOLUME}', check=False)
     expect('balance frees the newer copy', 'freeing' in said.out, False)
