@@ -22,7 +22,8 @@ def run(lab):
 
     n3.kill()
     _shards.await_away(lab, former, n3)
-    former.raftblk('balance', VOLUME, check=False, timeout=300)
+    said = former.raftblk('balance', VOLUME, check=False, timeout=300)
+    expect('balance advises to give up the old copy', 'lvremove' in said.out + said.err, False)
     expect('the old copy is kept', old in logical_volumes(former))
     refused(former, f'member remove {VOLUME} {n3.name} --yes', 'shard')
 
