@@ -55,7 +55,7 @@ def leave_newer_voter(lab):
 
 
 def leave_newer_learner(lab):
-    """n4 is to replace n3.  n1 and n2 are lost when it has the write of b, but not the whole log."""
+    """n4 is to replace n3.  n1 and n2 are lost when it has b, but not yet the whole log."""
     n1, n2, n3, n4, _ = lab
     n3.raftblk('down', VOLUME, timeout=120)
     write(n1, DEVICE, 0, 'b')
