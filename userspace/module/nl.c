@@ -288,7 +288,8 @@ static int check_same(struct nl *nl, const struct group *group, struct nl_volume
 		return 0;
 	spec_put(*vol);
 	*vol = NULL;
-	snprintf(nl->error, NL_ERROR_MAX, "the volume is no longer up on this machine");
+	snprintf(nl->error, NL_ERROR_MAX, "%s/%s is no longer up on this machine", group->pool,
+		 group->root);
 	return -ENODEV;
 }
 
