@@ -53,8 +53,8 @@ static enum removal find_removal(struct mover *m, u32 shard)
 		votes |= member->self && member->flags & (RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW);
 		newest = max(newest, member->id);
 	}
-	/* A learner that is filled from the log has whole data, which may be the newest. */
-	if (!votes && (!copy->last || copy->has.catchup))
+	/* Any other learner may have the newest blocks, even in the middle of a catch-up. */
+	if (!votes && !copy->last)
 		return REMOVAL_FREES;
 	if (ask_members_of(m->site->nl, SHARD_GROUP(name, shard), &config))
 		return REMOVAL_UNCLEAR;

@@ -63,6 +63,11 @@ def copy_path(shard):
     return f'/dev/{GROUP}/{VOLUME}-shard-{shard}'
 
 
+def own_copy(node):
+    """The state of this machine's copy of shard 1, or None."""
+    return node.status(VOLUME)['groups'][0].get('copy')
+
+
 def logical_volumes(node):
     """{name: bytes}"""
     said = node.run('lvm lvs --reportformat json --units b --nosuffix -o lv_name,lv_size '

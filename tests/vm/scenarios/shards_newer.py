@@ -7,7 +7,7 @@ It hears that it was removed.  But it alone has the last write, so `balance` mus
 import _shards
 from _common import DEVICE, VOLUME, expect
 from _page import type_on
-from _shards import await_copies, balance, copy_path, places
+from _shards import await_copies, balance, copy_path, own_copy, places
 from _thin_faults import holds, write
 
 LAB = {'nodes': 5, 'disk': '64M'}
@@ -16,17 +16,16 @@ LONG = True
 VARIANTS = {
     'shards_newer_learner': {
         'TITLE': 'The newer copy of a rescued shard is a learner that was filled from the log.',
-        'ARGS': {'learner': True}},
+        'ARGS': {'learner': True, 'log': '16M'}},
+    'shards_newer_catch_up': {
+        'TITLE': 'The newer copy of a rescued shard is a learner that has not ended its catch-up.',
+        'ARGS': {'learner': True, 'catches_up': True}},
 }
 
 
 def while_down(node, command):
     node.raftblk('down', VOLUME, '--force', timeout=120)
     type_on(node, command, timeout=120)
-
-
-def own_copy(node):
-    return node.status(VOLUME)['groups'][0].get('copy')
 
 
 def stores_b(node):
@@ -55,7 +54,7 @@ def leave_newer_voter(lab):
 
 
 def leave_newer_learner(lab):
-    """n4 is to replace n3.  n1 and n2 are lost when it has b, but not yet the whole log."""
+    """n4 is to replace n3.  n1 and n2 are lost when it has b, but not yet the later writes."""
     n1, n2, n3, n4, _ = lab
     n3.raftblk('down', VOLUME, timeout=120)
     write(n1, DEVICE, 0, 'b')
@@ -93,9 +92,9 @@ def move_rescued_copy(lab):
     expect('the logical volumes of n3', list(_shards.logical_volumes(n3)), [f'{VOLUME}-root'])
 
 
-def run(lab, learner=False):
+def run(lab, learner=False, log='4M', catches_up=False):
     lab.allow(*_shards.REMOVED_SAYS)
-    await_copies(lab, _shards.form(lab, shards=1, size='8M', log='16M' if learner else '4M'))
+    await_copies(lab, _shards.form(lab, shards=1, size='8M', log=log))
     write(lab.node(1), DEVICE, 0, 'a')
     newer = leave_newer_learner(lab) if learner else leave_newer_voter(lab)
     rescue_older_copy(lab)
@@ -105,6 +104,7 @@ def run(lab, learner=False):
         newer.raftblk('up', VOLUME, check=False, timeout=300)
     lab.wait(lambda: own_copy(newer)['removed'], 60, 'the newer copy to hear of its removal',
              every=1)
+    expect('the newer copy is in a catch-up', 'catchup' in own_copy(newer), catches_up)
     lab.say(newer.raftblk('status', VOLUME, check=False).out)
     said = type_on(newer, f'raftblk balance {VOLUME}', check=False)
     expect('balance frees the newer copy', 'freeing' in said.out, False)

@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0
 """A shard loses its second copy while the first one is being replaced, and is rescued in place.
 
-The rescue is interrupted three times.
+The rescue is interrupted three times.  The new copy has data from before the rescue, so `balance`
+keeps it.
 """
 
 import _shards
 from _common import DEVICE, VOLUME, expect
-from _shards import await_away, await_copies, balance, copy_path, places
+from _shards import await_away, await_copies, balance, copy_path, own_copy, places
 
 LAB = {'nodes': 5, 'disk': '48M', 'mem': 256, 'slow': 2}
 TIMEOUT = 900
@@ -29,7 +30,7 @@ def run(lab):
     for node in keeper, second:
         lab.slow(node.number, taker.number, rate=1)
     filling = taker.spawn(['raftblk', 'balance', VOLUME])
-    lab.wait(lambda: taker.number in places(keeper)[1], 120, 'the new copy', every=0.5)
+    lab.wait(lambda: (own_copy(taker) or {}).get('catchup'), 120, 'the catch-up', every=0.5)
     second.kill()
     filling.kill()
     lab.slow(keeper.number, taker.number)
@@ -43,6 +44,10 @@ def run(lab):
                          check=False, timeout=300)
         expect(f'the rescue is killed at write {write} ({cut.err.strip()})', cut.rc, 137)
     keeper.raftblk(*rescue, timeout=300)
+    lab.wait(lambda: own_copy(taker)['removed'], 60, 'the new copy to hear of its removal', every=1)
+    said = taker.raftblk('balance', VOLUME, check=False, timeout=900)
+    expect('balance frees the new copy', 'freeing' in said.out, False)
+    _shards.give_up_copy(taker, said.err)
     for node in taker, other:
         balance(node)
     await_copies(lab, keeper)
