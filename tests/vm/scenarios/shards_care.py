@@ -81,7 +81,12 @@ def showing(lab):
                  90, 'three shards to miss their copy')
         said = await_state(node, 'degraded')
         expect('the verdict', (said.rc, '3 of 4 shards have 2 of 3 copies' in said.out), (11, True))
-    expect('advice for members', 'raftblk' in client.status(VOLUME)['next'], False)
+    # The leaders report the loss before the client's own connection has timed out.
+    lab.wait(lambda: 'n4 does not answer' in client.raftblk('status', VOLUME, check=False).out,
+             90, 'the client to miss n4', every=1)
+    advice = client.status(VOLUME)['next']
+    expect(f'the advice on a client ({advice})', ('start n4' in advice, 'raftblk' in advice),
+           (True, False))
     n4.start()
     _shards.up(n4)
     await_state(n1, 'ok')
