@@ -101,6 +101,8 @@ def lose_holder(lab, counters, node, by_partition):
 
 def run(lab):
     n1, n2, n3 = lab
+    # LVM's own units run before lvmlockd starts, and after it has stopped.
+    lab.allow(r'^lvm\[\d+\]: +WARNING: lvmlockd process is not running')
     # With larger blocks, the leases would take 1 GiB.
     form(lab, '16M', create=['--shared', '--block-size', '512'])
     on_all(lab, INSTALL)
