@@ -13,7 +13,8 @@ TOOL := $(filter-out $(OUT)/cmd/main.o,$(call objects,../../userspace,$(OUT),*/*
 	$(call objects,../../kernel/core,$(OUT)/core,*/*)
 
 all: $(OUT)/toolunit $(OUT)/mkring $(OUT)/mkjoiner $(OUT)/nlbad $(OUT)/invite $(OUT)/tear \
-     $(OUT)/tear_moves $(OUT)/cut $(OUT)/mkbackup $(OUT)/chains $(OUT)/salvage $(OUT)/eio.so
+     $(OUT)/tear_moves $(OUT)/cut $(OUT)/mkbackup $(OUT)/chains $(OUT)/salvage $(OUT)/census \
+     $(OUT)/eio.so
 
 $(OUT)/toolunit: $(wildcard unit/*) $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -o $@ unit/*.c $(TOOL) $(LDLIBS)
@@ -47,4 +48,8 @@ $(OUT)/cut: cut.c $(TOOL) $(wildcard ../../userspace/*/*.h)
 
 $(OUT)/salvage: salvage.c $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -Wl,--wrap=remains_free,--wrap=lvm_read_root,--wrap=lvm_activate \
+		-o $@ $< $(TOOL) $(LDLIBS)
+
+$(OUT)/census: census.c $(TOOL) $(wildcard ../../userspace/*/*.h)
+	$(CC) $(CFLAGS) -Wl,--wrap=nl_show,--wrap=shard_overview,--wrap=shard_copy \
 		-o $@ $< $(TOOL) $(LDLIBS)

@@ -162,4 +162,10 @@ PY
 check "the catalog of a pool as JSON" pool_json
 check "it fits the schema" "$TOP/tests/tool/check-json" "$TOP/userspace/dist/status.schema.json" \
 	"$TMP/pool.json"
+
+# The leader calls both copies of a shard good.  The second one is on this machine.
+for pair in works:good missing:lost stopped:lost older:lost unknown:good; do
+	check "in a census, this machine's copy (${pair%:*}) is ${pair#*:}" \
+		test "$("$O/userspace/census" "${pair%:*}")" = "good ${pair#*:}"
+done
 end

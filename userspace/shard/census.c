@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -27,12 +28,30 @@ static void take_machines(struct nl_volume *vol, struct placement *p)
 	}
 }
 
-static void take_holders(struct nl_volume *overview, const struct placement *p, struct shard *s)
+/* A leader needs seconds to miss a copy.  The copy's own machine knows at once. */
+static bool is_down_here(struct nl *nl, struct nl_volume *root, u32 shard, struct nl_holder *h)
 {
+	struct nl_volume *copy __put = NULL;
+	int err;
+
+	if (h->machine != root->node_id)
+		return false;
+	err = shard_copy(nl, root->name, shard, &copy);
+	return err ? err == -ENODEV : copy->node_id != h->id || copy->fault;
+}
+
+static int take_holders(struct nl *nl, struct nl_volume *root, u32 shard, struct placement *p)
+{
+	struct nl_volume *overview __put = NULL;
+	struct shard *s = &p->shard[shard];
+	int err = shard_overview(nl, root->name, shard, &overview);
+
+	if (err)
+		return err;
 	list_for_each(h, overview->holders) {
 		const struct machine *m = placement_machine(p, h->machine);
 		bool old = h->flags & RAFTBLK_MEMBER_OLD, new = h->flags & RAFTBLK_MEMBER_NEW;
-		bool here = m && !m->away;
+		bool here = m && !m->away && !is_down_here(nl, root, shard, h);
 
 		s->holder[s->nr] = (struct holder){
 			.id = h->id,
@@ -48,11 +67,12 @@ static void take_holders(struct nl_volume *overview, const struct placement *p, 
 		if (++s->nr == RAFTBLK_MAX_MEMBERS)
 			break;
 	}
+	return 0;
 }
 
 int census_take(struct nl *nl, const char *volume, struct placement *p)
 {
-	struct nl_volume *vol;
+	struct nl_volume *vol __put = NULL;
 	int ret = nl_show(nl, volume, &vol);
 
 	if (ret)
@@ -62,14 +82,11 @@ int census_take(struct nl *nl, const char *volume, struct placement *p)
 	p->copies = vol->copies;
 	p->owner = vol->owner;
 	take_machines(vol, p);
-	spec_put(vol);
 	for (u32 shard = 1; shard <= p->shards; shard++) {
-		int err = shard_overview(nl, volume, shard, &vol);
+		int err = take_holders(nl, vol, shard, p);
 
 		if (err)
 			return nl_fail(nl, volume, err);
-		take_holders(vol, p, &p->shard[shard]);
-		spec_put(vol);
 	}
 	return EXIT_OK;
 }

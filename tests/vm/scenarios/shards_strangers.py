@@ -30,7 +30,8 @@ def rebuild(lab, node):
     node.raftblk('down', VOLUME, timeout=120)
     node.run(f'DM_DISABLE_UDEV=1 lvm lvremove --yes {copy_path(1)}', timeout=120)
     node.raftblk('up', VOLUME, check=False, timeout=300)
-    _shards.balance(node)
+    said = _shards.balance(node)
+    expect(f'balance replaces the copy ({said})', 'replacing the lost copy' in said)
     await_whole(lab)
 
 
