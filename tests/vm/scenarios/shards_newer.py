@@ -102,16 +102,8 @@ def run(lab, learner=False, log='4M', catches_up=False):
     if not learner:
         while_down(newer, f'lvm lvchange --permission rw {copy_path(1)}')
         newer.raftblk('up', VOLUME, check=False, timeout=300)
-    lab.wait(lambda: own_copy(newer)['removed'], 60, 'the newer copy to hear of its removal',
-             every=1)
     expect('the newer copy is in a catch-up', 'catchup' in own_copy(newer), catches_up)
-    lab.say(newer.raftblk('status', VOLUME, check=False).out)
-    said = type_on(newer, f'raftblk balance {VOLUME}', check=False)
-    expect('balance frees the newer copy', 'freeing' in said.out, False)
-    expect('balance warns', 'it may have newer data' in said.err)
-    expect('balance calls the copy broken', 'does not work' in said.err, False)
-
-    _shards.give_up_copy(newer, said.err)
+    _shards.give_up_newer_copy(lab, newer)
     for number in 4, 5:
         balance(lab.node(number))
     await_copies(lab, newer)

@@ -44,10 +44,7 @@ def run(lab):
                          check=False, timeout=300)
         expect(f'the rescue is killed at write {write} ({cut.err.strip()})', cut.rc, 137)
     keeper.raftblk(*rescue, timeout=300)
-    lab.wait(lambda: own_copy(taker)['removed'], 60, 'the new copy to hear of its removal', every=1)
-    said = taker.raftblk('balance', VOLUME, check=False, timeout=900)
-    expect('balance frees the new copy', 'freeing' in said.out, False)
-    _shards.give_up_copy(taker, said.err)
+    _shards.give_up_newer_copy(lab, taker)
     for node in taker, other:
         balance(node)
     await_copies(lab, keeper)
