@@ -51,7 +51,7 @@ static int take_holders(struct nl *nl, struct nl_volume *root, u32 shard, struct
 	list_for_each(h, overview->holders) {
 		const struct machine *m = placement_machine(p, h->machine);
 		bool old = h->flags & RAFTBLK_MEMBER_OLD, new = h->flags & RAFTBLK_MEMBER_NEW;
-		bool here = m && !m->away && !is_down_here(nl, root, shard, h);
+		bool here = m && !m->away, runs = here && !is_down_here(nl, root, shard, h);
 
 		s->holder[s->nr] = (struct holder){
 			.id = h->id,
@@ -60,8 +60,8 @@ static int take_holders(struct nl *nl, struct nl_volume *root, u32 shard, struct
 			.arrives = !old,
 			.leaves = old && !new,
 			.connected = here && h->connected,
-			.good = here && h->good,
-			.catching_up = here && h->catching_up,
+			.good = runs && h->good,
+			.catching_up = runs && h->catching_up,
 			.leads = here && h->leads,
 		};
 		if (++s->nr == RAFTBLK_MAX_MEMBERS)

@@ -27,7 +27,8 @@ struct machine {
  * @arrives: it has no vote yet
  * @leaves: it has a vote, which a change that is under way takes from it
  * @connected: this machine reaches it
- * @good, @catching_up, @leads: as the shard's leader has said
+ * @good, @catching_up: as the shard's leader has said, unless this machine's copy is down
+ * @leads: as the shard's leader has said
  */
 struct holder {
 	u32 id;
