@@ -25,6 +25,9 @@ def down_under_reads(lab, node):
                               f'do [ -b {DEVICE} ] || break; done')]
         lab.wait(lambda: direct_reads(node) > before + 500, 120, 'direct reads', every=1)
         node.raftblk('down', VOLUME, '--force', timeout=120)
+        # A disk that is gone has size 0, and fio repeats a read that gives no bytes for ever.
+        # It still cannot exit while a read is pending.
+        node.run('killall fio', check=False)
         for reader in readers:
             reader.wait(120)
 
