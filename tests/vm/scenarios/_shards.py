@@ -84,9 +84,12 @@ def give_up_copy(node, warning):
     expect('the copy is kept after the advice', copy in logical_volumes(node), False)
 
 
+def await_removal(lab, node):
+    lab.wait(lambda: own_copy(node)['removed'], 60, 'the copy to hear of its removal', every=1)
+
+
 def give_up_newer_copy(lab, node):
     """Shard 1 was rescued without this machine's copy.  `balance` keeps that copy, and says why."""
-    lab.wait(lambda: own_copy(node)['removed'], 60, 'the copy to hear of its removal', every=1)
     lab.say(node.raftblk('status', VOLUME, check=False).out)
     said = type_on(node, f'raftblk balance {VOLUME}', check=False)
     expect('balance frees the newer copy', 'freeing' in said.out, False)

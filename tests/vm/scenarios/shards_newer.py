@@ -102,6 +102,7 @@ def run(lab, learner=False, log='4M', catches_up=False):
     if not learner:
         while_down(newer, f'lvm lvchange --permission rw {copy_path(1)}')
         newer.raftblk('up', VOLUME, check=False, timeout=300)
+    _shards.await_removal(lab, newer)
     expect('the newer copy is in a catch-up', 'catchup' in own_copy(newer), catches_up)
     _shards.give_up_newer_copy(lab, newer)
     for number in 4, 5:

@@ -44,6 +44,7 @@ def run(lab):
                          check=False, timeout=300)
         expect(f'the rescue is killed at write {write} ({cut.err.strip()})', cut.rc, 137)
     keeper.raftblk(*rescue, timeout=300)
+    _shards.await_removal(lab, taker)
     _shards.give_up_newer_copy(lab, taker)
     for node in taker, other:
         balance(node)
