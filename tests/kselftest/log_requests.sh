@@ -18,12 +18,14 @@ requests()	# write requests that the disk has got
 	set -- $(cat /sys/block/nullb0/stat)
 	echo "$5"
 }
-expected()	# and those that the module has a reason for, apart from blocks of the version map
+# A pause between two writes starts a checkpoint, so a slow machine makes many.  Status counts each
+# checkpoint twice.  The disk gets six requests: history, version map, and two slots with sections.
+expected()	# write requests that the module has a reason for
 {
-	echo $(($(status vol log_writes) + $(status vol applies) + $(status vol checkpoints) +
+	echo $(($(status vol log_writes) + $(status vol applies) + 3 * $(status vol checkpoints) +
 		$(status vol votes)))
 }
-r=$(requests) e=$(expected)
+e=$(expected) r=$(requests)
 i=0
 while [ $i -lt 100 ]; do
 	must put $TMP/noise 0
@@ -32,7 +34,7 @@ done
 soon "all in place" ckpt_reaches vol
 r=$(($(requests) - r)) e=$(($(expected) - e))
 echo "# $r requests, $e operations"
-[ $r -lt $((e + 50)) ]
+[ $r -le $e ]
 result $? "no request is cut in two"
 exec 8>&-
 end
