@@ -147,6 +147,8 @@ static void dial_tell(struct raftblk_link *link, int err)
 	char names[RAFTBLK_FEATURES_TEXT];
 	u64 needs = link->net->needs;
 
+	if (!link->id)		/* the link was cleared during the handshake */
+		return;
 	/* The root speaks for its shards.  A member learns a new client's key a moment late. */
 	if (err == link->told || raftblk_group_borrows(grp) ||
 	    (grp->vol->cluster->is_client && err == -EKEYREVOKED))

@@ -220,6 +220,8 @@ int raftblk_net_add(struct raftblk_net *net, struct socket *sock,
  * in our configuration, but that may change.  -ESTALE: the peer is a member, but has another disk.
  * -EREMCHG: the peer wants to reach another member.  -EINVAL: the peer's id is not above ours, so
  * this side has to connect.  -EPROTONOSUPPORT: the peer lacks a feature of the volume.
+ * -EINPROGRESS: the peer has left and its key is gone, but a later configuration is not committed.
+ * Hang up without a verdict, because that would blame the key.  The peer calls again.
  */
 int raftblk_net_admit(struct raftblk_net *net, const struct raftblk_handshake *h);
 

@@ -140,7 +140,8 @@ static int handshake_with(struct handshake *hs, struct raftblk_net *net)
 		/* This side has to connect.  The greeting tells the worker where the peer is. */
 		if (err == -EINVAL)
 			raftblk_net_knocked(net, h);
-		err = raftblk_line_verdict(line, err);
+		if (err != -EINPROGRESS)
+			err = raftblk_line_verdict(line, err);
 	}
 	if (err) {
 		raftblk_auth_tell(net, &hs->auth, err);

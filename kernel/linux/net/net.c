@@ -149,14 +149,18 @@ int raftblk_net_admit(struct raftblk_net *net, const struct raftblk_handshake *h
 {
 	struct raftblk_group *grp = net->grp;
 	int slot, err = 0;
+	bool left;
 
 	if (le32_to_cpu(h->hello.to_id) != grp->super.node_id)
 		return -EREMCHG;
 	spin_lock(&net->lock);
 	slot = raftblk_config_find(&net->config, h->peer_id);
-	if (slot < 0 && net->settled && raftblk_config_has_left(&net->config, h->peer_id))
+	left = raftblk_config_has_left(&net->config, h->peer_id);
+	if (left && net->settled)
 		/* Tell the peer that it was removed, because it may have been away then. */
 		err = -EIDRM;
+	else if (left && !h->trusted)
+		err = -EINPROGRESS;
 	else if (net->needs & ~h->theirs.features)
 		err = -EPROTONOSUPPORT;
 	else if (h->peer_id <= grp->super.node_id)
