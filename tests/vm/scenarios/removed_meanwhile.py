@@ -3,14 +3,12 @@
 
 import signal
 
-from _common import REMOVED_SAYS, VOLUME, caught_up, expect, form, is_removed
+from _common import REMOVED_SAYS, VOLUME, caught_up, expect, form, is_removed, settled
 from _keys import secret_number
 
 LAB = {'nodes': 3, 'disk': '32M'}
 TIMEOUT = 300
 DEBUG = True
-
-DISK_HANGS = r'^raftblk0 \(vol0\): /dev/vda has not answered for '
 
 
 def calls(node):
@@ -19,14 +17,9 @@ def calls(node):
     return int(values.split()[names.split().index('PassiveOpens')])
 
 
-def is_undecided(node):
-    state = node.status(VOLUME)
-    return state['last'] > state['commit']
-
-
 def run(lab):
     n1, n2, n3 = lab
-    lab.allow(*REMOVED_SAYS, DISK_HANGS)
+    lab.allow(*REMOVED_SAYS)
     form(lab, '4M')
 
     lab.say('n3 is removed while it is cut off, and the others change the secret')
@@ -36,17 +29,20 @@ def run(lab):
     lab.wait(lambda: min(secret_number(n1), secret_number(n2)) > secret, 60, 'the new secret')
     caught_up(lab, members=[1, 2])
     n1.raftblk('transfer', VOLUME, '1', timeout=60)
+    caught_up(lab, members=[1, 2])
 
     lab.say("the next change waits for n2's disk, and n3 calls")
     n2.disks[0].process.signal(signal.SIGSTOP)
     change = n1.spawn(['raftblk', 'set', VOLUME, 'io-timeout=15s'])
-    lab.wait(lambda: is_undecided(n1) and is_undecided(n2), 60, 'the change to be in both logs')
+    lab.wait(lambda: not settled(n1) and not settled(n2), 60, 'the change to be in both logs')
     before = calls(n1)
     lab.heal()
     lab.wait(lambda: calls(n1) >= before + 4, 60, 'n3 to call')
-    expect('the change is still not committed', is_undecided(n1))
+    expect('the change is still not committed', not settled(n1))
 
     lab.say('the disk goes on, and n3 is told')
     n2.disks[0].process.signal(signal.SIGCONT)
     change.wait(120)
+    expect('set succeeds, or says that the wait was too long',
+           change.rc == 0 or 'the change may still happen' in change.err)
     lab.wait(lambda: is_removed(n3), 60, 'n3 to learn that it was removed')
