@@ -43,6 +43,6 @@ def run(lab):
     lab.say('the disk goes on, and n3 is told')
     n2.disks[0].process.signal(signal.SIGCONT)
     change.wait(120)
-    expect('set succeeds, or says that the wait was too long',
-           change.rc == 0 or 'the change may still happen' in change.err)
+    too_late = 'has not confirmed the change' in change.err or 'did not answer' in change.err
+    expect(f'set succeeds or times out; it said {change.err!r}', change.rc == 0 or too_late)
     lab.wait(lambda: is_removed(n3), 60, 'n3 to learn that it was removed')
