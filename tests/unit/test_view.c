@@ -44,8 +44,10 @@ REPLICA_TEST(view_between_looks, "a client is told when a short change in its vi
 	third = &rep->raft.peer[raftblk_config_find(&rep->raft.config, 3)];
 	third->progress = RAFT_BEHIND;
 	raftblk_replica_connected(rep, now, LATE);
-	while (raftblk_view_poll(rep, &m))
+	check(raftblk_view_poll(rep, &m));
+	do {
 		check(((const struct raftblk_disk_view *)m.body)->behind);
+	} while (raftblk_view_poll(rep, &m));
 	third->progress = RAFT_STREAM;
 	pass(1000);
 	check(views_sent(LATE) == 1);
