@@ -425,6 +425,33 @@ REPLICA_TEST(media_load_hidden, "a read ahead that ends does not hide the read t
 	check(!raftblk_disk_part_hangs(&W3->rep) && W3->data[8 * 512] == 2);
 }
 
+static bool leader_hears_of_hang(void)
+{
+	return raftblk_health_find(&W1->rep, 3)->said & RAFTBLK_TROUBLE_DISK_HANGS;
+}
+
+REPLICA_TEST(media_load_idle, "an idle shard does not go quiet over a read that its disk has lost")
+{
+	u32 i;
+
+	three();
+	W3->hold = BIT_ACT(APPLY);
+	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
+	pass(200);
+	world_crash(W3);
+	W3->hold = BIT_ACT(LOG_READ);
+	world_start(W3);
+	for (i = 1; i <= 3; i++) {
+		world[i].rep.super.shard = 1;
+		world[i].rep.ini.borrows = true;
+	}
+	pass(16000);
+	check(W3->nr_held == 1 && !W3->rep.raft.stuck.disk && leader_hears_of_hang());
+	world_release(W3);
+	pass(16000);
+	check(!leader_hears_of_hang() && W1->rep.raft.quiet.on && W3->rep.raft.quiet.on);
+}
+
 REPLICA_TEST(media_lost_applied, "entries that the log has lost are not taken for differences by verify")
 {
 	u64 last;

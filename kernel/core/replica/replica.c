@@ -226,7 +226,7 @@ static bool is_busy(const struct raftblk_replica *rep)
 {
 	const struct raft *r = &rep->raft;
 
-	return r->incomplete || r->proof.index || r->stuck.disk || r->follow.behind ||
+	return r->incomplete || r->proof.index || raftblk_disk_hangs(rep) || r->follow.behind ||
 	       !r->recall.sure || rep->lost.list.nr || rep->serve.end || rep->served.nr ||
 	       rep->verify.state != RAFTBLK_VERIFY_OFF || raftblk_repair_is_active(rep) ||
 	       !list_empty(&rep->change.waiting) || !list_empty(&rep->ini.owner.opens) ||

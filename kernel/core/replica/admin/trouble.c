@@ -74,7 +74,7 @@ u32 raftblk_troubles_own(struct raftblk_replica *rep)
 
 	watch_requests(rep);
 	watch_catchup(rep);
-	if (rep->raft.stuck.disk || raftblk_disk_part_hangs(rep))
+	if (raftblk_disk_hangs(rep))
 		troubles |= RAFTBLK_TROUBLE_DISK_HANGS;
 	if (rep->raft.proof.index)
 		troubles |= RAFTBLK_TROUBLE_LOST_LOG;

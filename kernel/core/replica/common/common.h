@@ -195,6 +195,11 @@ void raftblk_disk_ended(struct raftblk_replica *rep, u64 now, enum raftblk_actio
 bool raftblk_disk_part_hangs(const struct raftblk_replica *rep);
 void raftblk_disk_step(struct raftblk_replica *rep);
 
+static inline bool raftblk_disk_hangs(const struct raftblk_replica *rep)
+{
+	return rep->raft.stuck.disk || raftblk_disk_part_hangs(rep);
+}
+
 /* feature.c */
 void raftblk_feature_init(struct raftblk_replica *rep);
 void raftblk_feature_restart(struct raftblk_replica *rep);
