@@ -24,8 +24,8 @@ def measure_tsc():
     return int(got.stdout)
 
 
-def parallel_qemu():
-    """The path of a QEMU that can emulate several processors."""
+def newer_qemu():
+    """The path of a QEMU that can emulate several processors, and has the option nvme.dbcs."""
     return subprocess.run([f'{paths.VM}/fetch-qemu'], check=True, text=True,
                           stdout=subprocess.PIPE).stdout.strip()
 

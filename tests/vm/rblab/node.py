@@ -112,7 +112,9 @@ class Node:
         if self.system:
             self.run('systemctl start network-online.target', timeout=240)
         if self.lab.about['bus'] == 'nvme':
-            self.run(f'modprobe nvme && until [ -b {self.device} ]; do sleep 0.1; done')
+            # QEMU 10 marks the disk as shared.  Multipath would then hide its queue.
+            self.run('modprobe nvme_core multipath=0 && modprobe nvme && '
+                     f'until [ -b {self.device} ]; do sleep 0.1; done')
         for target, source in self._replaced.items():
             self._put(target, source)
 

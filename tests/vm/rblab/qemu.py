@@ -29,6 +29,10 @@ BENCH_CPU = 'max,-sse4.2'
 # Makes time pass slower for a program.  The dynamic linker replaces $LIB.
 SLOW_CLOCK = '/usr/$LIB/faketime/libfaketimeMT.so.1'
 
+# After a reset, the NVMe driver of Linux 6.1 sends requests before it tells the controller about
+# its shadow doorbells.  QEMU may then miss those requests for good.  The option needs QEMU 10.
+NO_SHADOW_DOORBELLS = ['-global', 'nvme.dbcs=off']
+
 
 class MonitorError(Exception):
     """QEMU refused a command, or is gone."""
@@ -73,7 +77,8 @@ def command(node, sockets, kernel, initrd, host, mem, smp, console, more=(),
             '-chardev', f'file,id=console,path={console},append=on',
             '-serial', 'chardev:console',
             '-qmp', f'unix:{sockets}/n{node}.qmp,server=on,wait=off',
-            '-device', 'virtio-serial-pci,max_ports=16', *ports, *more]
+            '-device', 'virtio-serial-pci,max_ports=16', *ports,
+            *host.get('options', ()), *more]
 
 
 def network(node, switch):

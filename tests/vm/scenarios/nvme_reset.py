@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0
 """NVMe controllers are reset under load.  No request fails, and no member stops."""
 
+import itertools
+import os
+
 from rblab.oracle import Oracle
 
 from _common import DEVICE, await_ok, expect, finish, form
@@ -20,7 +23,13 @@ def reset_controller(node):
 
 
 def shorten_queue(node):
-    node.run('echo 4 >/sys/block/vda/queue/nr_requests')
+    node.run(f'echo 4 >/sys/block/{os.path.basename(node.device)}/queue/nr_requests')
+
+
+def reset_with_short_queue(node):
+    """Requests wait for a place in the queue, so some are left over when the controller starts."""
+    shorten_queue(node)
+    reset_controller(node)
 
 
 def run(lab, reset=True):
@@ -31,8 +40,11 @@ def run(lab, reset=True):
     writer = oracle.write(first)
     writer.wait_acks(50)
     reader = first.spawn('exec ' + fio('--rw=randread --time_based --runtime=1d --iodepth=8'))
-    for node in list(lab) * lab.times(3, 1):
-        (reset_controller if reset else shorten_queue)(node)
+    steps = [reset_controller if reset else shorten_queue] * lab.times(3, 1)
+    if reset:
+        steps.append(reset_with_short_queue)
+    for step, node in itertools.product(steps, lab):
+        step(node)
         reads = direct_reads(first)
         writer.wait_acks(writer.acks + 200)
         lab.wait(lambda reads=reads: direct_reads(first) > reads, 60, 'reads to go on')
