@@ -391,15 +391,24 @@ REPLICA_TEST(media_load_lost, "if a read of the log for a member is never answer
 	check(!memcmp(W3->data, W1->data, W_VOLUME * 512));
 }
 
-REPLICA_TEST(media_load_hangs, "if apply waits for such a read, the disk counts as hanging")
+/* W3 restarts with @nr writes to apply, and its disk does not answer the reads of the log. */
+static void restart_with_loads_held(u32 nr)
 {
+	u32 i;
+
 	three();
 	W3->hold = BIT_ACT(APPLY);
-	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
+	for (i = 0; i < nr; i++)
+		ended(submit(W1, RAFTBLK_OP_WRITE, 8 * i, 8, i + 1), 0);
 	pass(200);
 	world_crash(W3);
 	W3->hold = BIT_ACT(LOG_READ);
 	world_start(W3);
+}
+
+REPLICA_TEST(media_load_hangs, "if apply waits for such a read, the disk counts as hanging")
+{
+	restart_with_loads_held(1);
 	pass(35000);
 	check(W3->nr_held == 1 && W3->rep.raft.stuck.disk);
 	world_release(W3);
@@ -408,14 +417,7 @@ REPLICA_TEST(media_load_hangs, "if apply waits for such a read, the disk counts 
 
 REPLICA_TEST(media_load_hidden, "a read ahead that ends does not hide the read that apply waits for")
 {
-	three();
-	W3->hold = BIT_ACT(APPLY);
-	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
-	ended(submit(W1, RAFTBLK_OP_WRITE, 8, 8, 2), 0);
-	pass(200);
-	world_crash(W3);
-	W3->hold = BIT_ACT(LOG_READ);
-	world_start(W3);
+	restart_with_loads_held(2);
 	pass(8000);
 	check(W3->nr_held == 2 && !raftblk_disk_part_hangs(&W3->rep));
 	world_complete(W3, 1);
@@ -434,13 +436,7 @@ REPLICA_TEST(media_load_idle, "an idle shard does not go quiet over a read that 
 {
 	u32 i;
 
-	three();
-	W3->hold = BIT_ACT(APPLY);
-	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
-	pass(200);
-	world_crash(W3);
-	W3->hold = BIT_ACT(LOG_READ);
-	world_start(W3);
+	restart_with_loads_held(1);
 	for (i = 1; i <= 3; i++) {
 		world[i].rep.super.shard = 1;
 		world[i].rep.ini.borrows = true;
