@@ -24,9 +24,9 @@ def measure_tsc():
     return int(got.stdout)
 
 
-def newer_qemu():
-    """The path of a QEMU that can emulate several processors, and has the option nvme.dbcs."""
-    return subprocess.run([f'{paths.VM}/fetch-qemu'], check=True, text=True,
+def newer_qemu(least: str) -> str:
+    """The path of a QEMU of version `least`, or of a later one."""
+    return subprocess.run([f'{paths.VM}/fetch-qemu', least], check=True, text=True,
                           stdout=subprocess.PIPE).stdout.strip()
 
 

@@ -114,10 +114,11 @@ class Lab:
             self.host['cpu'] = about['cpu'] or qemu.BENCH_CPU
         elif about['kernel']:       # so the kernel's vector code runs in some tests
             self.host['cpu'] = qemu.VECTOR_CPU
-        if about['smp'] > 1 and not (self.kernel.arch or self.host['kvm'] or about['counted']):
-            self.host['qemu'] = host.newer_qemu()
         if about['bus'] == 'nvme' and not self.kernel.arch:
-            self.host.update(qemu=host.newer_qemu(), options=qemu.NO_SHADOW_DOORBELLS)
+            self.host.update(qemu=host.newer_qemu(qemu.HAS_DOORBELL_OPTION),
+                             options=qemu.NO_SHADOW_DOORBELLS)
+        elif about['smp'] > 1 and not (self.kernel.arch or self.host['kvm'] or about['counted']):
+            self.host['qemu'] = host.newer_qemu(qemu.EMULATES_SMP)
         about['slow'] = 1 if self.host['kvm'] else max(about['slow'], self._least_slow())
         self.host['slow'] = Lab.slow_factor = about['slow']
         self.host['wrapper'] = about['wrapper']

@@ -30,8 +30,13 @@ BENCH_CPU = 'max,-sse4.2'
 SLOW_CLOCK = '/usr/$LIB/faketime/libfaketimeMT.so.1'
 
 # After a reset, the NVMe driver of Linux 6.1 sends requests before it tells the controller about
-# its shadow doorbells.  QEMU may then miss those requests for good.  The option needs QEMU 10.
+# its shadow doorbells.  QEMU may then miss those requests for good.
 NO_SHADOW_DOORBELLS = ['-global', 'nvme.dbcs=off']
+HAS_DOORBELL_OPTION = '10.0'
+
+# An older QEMU may keep a translation of code that another processor has just changed.  Linux then
+# dies of "Oops: int3".
+EMULATES_SMP = '8.1'
 
 
 class MonitorError(Exception):
