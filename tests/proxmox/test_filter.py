@@ -2,6 +2,7 @@
 """The package's entry in LVM's global_filter, as the real LVM reads it."""
 
 import pathlib
+import re
 import subprocess
 import tempfile
 import unittest
@@ -46,6 +47,39 @@ class Filter(unittest.TestCase):
                 self.edit('remove')
             self.assertEqual((self.main.read_bytes(), self.main.stat().st_mode & 0o777),
                              (text.encode(), 0o640))
+
+    def test_each_form_of_a_filter_still_counts(self):
+        for text in ("devices { global_filter = 'r|zd|' }",
+                     "devices { global_filter = [ 'r|zd|' ] }",
+                     'devices { global_filter = r|zd| }',
+                     'devices { global_filter = "r|z\\"d|" }',
+                     'devices { "global_filter" = "r|zd|" }',
+                     'devices { global_filter # mine\n = # ZFS\n [ "r|zd|" ] }',
+                     'devices/global_filter = "r|zd|"',
+                     'devices { global_filter = ["r|old|"] }\ndevices { global_filter = "r|zd|" }',
+                     'other { global_filter = ["r|no|"] }\ndevices { global_filter = ["r|zd|"] }'):
+            with self.subTest(text):
+                self.main.write_text(text)
+                before = self.in_force()
+                self.edit('add')
+                self.assertEqual(self.in_force(), f'{OURS},{before}')
+                self.edit('remove')
+                self.assertEqual(self.in_force(), before)
+
+    def test_a_filter_that_cannot_be_edited_stays(self):
+        text = 'devices { dir = "/dev#" global_filter = "r|zd|" }'
+        self.main.write_text(text)
+        self.assertIn('by hand', self.edit('add', code=1).stderr)
+        self.assertEqual(self.main.read_text(), text)
+
+    def test_a_filter_that_our_section_hides_is_named(self):
+        self.main.write_text(DEBIAN)
+        self.edit('add')
+        self.assertEqual(self.edit('add').stderr, '')
+        self.main.write_text("devices { global_filter = 'r|zd|' }\n" + self.main.read_text())
+        for command in re.findall(r"'(\S+) (remove|add)'", self.edit('add').stderr):
+            self.type(*command)
+        self.assertEqual(self.in_force(), f'{OURS},"r|zd|"')
 
     def test_the_local_file_overrides(self):
         self.main.write_text(PROXMOX)
