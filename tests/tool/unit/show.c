@@ -21,6 +21,17 @@
 #include "../../../userspace/view/top.h"
 #include "unit.h"
 
+int __real_gethostname(char *name, size_t size);
+
+/* What is on record must not depend on the name of the machine that runs the test. */
+int __wrap_gethostname(char *name, size_t size)
+{
+	if (!getenv("TEST_HOST"))
+		return __real_gethostname(name, size);
+	snprintf(name, size, "%s", getenv("TEST_HOST"));
+	return 0;
+}
+
 /* The second of two looks, a second after the first */
 static void show_top(struct nl_volume *volumes, struct nl_volume *before)
 {
@@ -138,6 +149,27 @@ static struct nl_volume *load(const char *path, bool complete)
 	return all;
 }
 
+/* Without a catalog, a pool has the verdict of its root. */
+static enum raftblk_grade show_root(struct nl_volume *root)
+{
+	enum raftblk_grade grade = status_complete(root);
+
+	status_show_verdict(root, grade);
+	return grade;
+}
+
+/* The status of each volume alone, with its exit code and a form feed */
+static void show_each(struct nl_volume *all)
+{
+	while (all) {
+		struct nl_volume *vol = all;
+
+		all = vol->head.next;
+		vol->head.next = NULL;
+		printf("exit code %d\n\f", status_show(vol, true, show_root));
+	}
+}
+
 int show(const char *how, const char *path)
 {
 	struct nl_volume *all = load(path, true);
@@ -148,6 +180,8 @@ int show(const char *how, const char *path)
 		metrics_print(all);
 	else if (!strcmp(how, "--top"))
 		show_top(all, load(path, true));
+	else if (!strcmp(how, "--each"))
+		show_each(all);
 	else
 		status_show(all, true, NULL);
 	return !all;
