@@ -9,7 +9,7 @@ from pathlib import Path
 from tree import find, output
 
 # All constants of these headers belong to the formats.
-FORMATS = ('raftblk_disk.h', 'wire*.h', 'msg.h', 'raftblk.h')
+FORMATS = ('raftblk_*.h', 'wire*.h', 'msg.h', 'raftblk.h')
 # So do these macros, whose headers have other things as well.
 ELSEWHERE = ('RAFTBLK_TUNE_', 'RAFTBLK_CHUNK_')
 MAY_GROW = re.compile(r'RAFTBLK_([A-Z]+_VERSION|(ACCESS|OP|WIRE_BODY|WIRE_CONTROL)_MAX|TUNE_ALL)')

@@ -24,7 +24,7 @@ def of_tree(tree: Path) -> set[str]:
         return {*headers.structures(tree), *headers.constants(tree), *headers.exit_codes(tree),
                 *module.spec.lines(), *tool.lines(module, tree),
                 *system.module(tree), *system.installed(tree), *system.targets(tree),
-                *csi.lines(tree)}
+                *system.proxmox(tree), *csi.lines(tree)}
 
 
 def topic(line: str) -> str:

@@ -28,6 +28,17 @@ def installed(tree: Path) -> Iterator[str]:
                     yield f'system PREFIX={prefix} installs /{path.relative_to(tmp)}'
 
 
+def proxmox(tree: Path) -> Iterator[str]:
+    """The plugin's own modules may change."""
+    if not (tree / 'userspace/proxmox').is_dir():       # since release 0.4
+        return
+    with tempfile.TemporaryDirectory() as tmp:
+        output('make', '-C', tree / 'userspace/proxmox', 'install', f'DESTDIR={tmp}')
+        for path in Path(tmp).rglob('*'):
+            if path.is_file() and path.parent.name != 'Raftblk':
+                yield f'system proxmox installs /{path.relative_to(tmp)}'
+
+
 def targets(tree: Path) -> Iterator[str]:
     rules = output('make', '--no-print-directory', '-C', tree, '-pnr', 'help')
     for name in re.findall(r'^([a-z][a-z0-9-]*):', rules, re.M):
