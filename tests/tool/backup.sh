@@ -259,12 +259,12 @@ for from in from_manual from_help; do
 	refused "$from: the base and its sum are of another chain" 1 "did NOT match" restore $from
 	site && rm "$TMP/site/0002.qcow2.sha256"
 	check "$from: the last sum is missing" eval "! restore $from"
-	site && : > "$TMP/site/0002.qcow2"
+	site && : > "$TMP/site/0002.qcow2" && rm "$TMP/site/0002.links.sha256"
 	(cd "$TMP/site" && sha256sum 0002.qcow2 > 0002.qcow2.sha256)
 	refused "$from: an empty file" 1 "not in qcow2 format" restore $from
 done
 
-sed -i 2d "$DIR/0002.qcow2.sha256"
+rm "$DIR/0002.links.sha256"
 check "a chain with the sums of 0.3 goes on" good_backup
 check "each backup is read once" test "$(cat "$DIR"/*.sha256 | grep -c 'qcow2$')" = 3
 site && cp "$TMP/first"/* "$TMP/site"
@@ -306,7 +306,7 @@ broken "one has grown" "0002.qcow2 was changed" truncate -s +64K 0002.qcow2
 broken "one is missing" "0002.qcow2 is missing" rm 0002.qcow2
 broken "a sum is missing" "0001.qcow2 has no .sha256" rm 0001.qcow2.sha256
 broken "a sum is damaged" "0002.qcow2 has a .sha256 that is damaged" poke 0002.qcow2.sha256 3
-broken "a sum of another chain" "0002.qcow2 has a .sha256 that.*does not fit" \
+broken "a sum of another chain" "0002.qcow2 has a .links.sha256 that.*does not fit" \
 	cp "$TMP/moved/0001.qcow2.sha256" .
 broken "one is renamed" "0007.qcow2 was renamed" mv 0003.qcow2 0007.qcow2
 broken "a label is damaged" "0003.qcow2 has a damaged header" poke 0003.qcow2 128

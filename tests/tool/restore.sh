@@ -82,6 +82,12 @@ refused "a signal, while qemu-img hangs" 1 "interrupted" before_qemu "kill \$PPI
 refused "a file is replaced after the check" 1 "0006.qcow2 was changed during" \
 	before_qemu "cp -f ../foreign/0001.qcow2 0006.qcow2"
 
+reset && ln -s 0003.qcow2 "$DIR/latest.qcow2" && ln -s "$TMP/$DIR/latest.qcow2" newest
+check "a link to a backup" restores "$DIR/latest.qcow2" day3
+check "a link to that link, in another directory" restores newest day3
+mv "$DIR/0003.qcow2" elsewhere && ln -s ../elsewhere "$DIR/0003.qcow2"
+check "a backup that is a link itself" restores newest day3
+
 reset
 refused "no such file" 1 "0009.qcow2: No such file" "$RAFTBLK" restore "$DIR/0009.qcow2" tank/db
 refused "another kind of file" 1 "not the name of a backup" "$RAFTBLK" restore model tank/db

@@ -8,6 +8,9 @@
 
 int base_refuse(const struct base *b, u32 i, const char *why)
 {
+	if (b->label[i].later)
+		return fail(REFUSED(UNSUPPORTED), "%s/%s %s. Upgrade this machine, or back up on one that has "
+			    "that release", b->path, b->file[i], why);
 	return fail(REFUSED(DAMAGED), "%s/%s %s, so no backup can build on it. Put the right file back, or "
 		    "begin a new chain with --full", b->path, b->file[i], why);
 }

@@ -16,6 +16,7 @@
 #include "../lib/text.h"
 #include "chain.h"
 #include "check.h"
+#include "prune.h"
 
 #define PART_PREFIX	".raftblk-part-"
 #define LOCK_NAME	".raftblk-lock"
@@ -174,7 +175,7 @@ static int find_base(struct chain *c, u32 newest, const char *name)
 		c->base.nr = 0;
 	}
 	find_own(c);
-	return sums_below(&c->base, c->below);
+	return sums_below(&c->base, &c->below);
 }
 
 static void find_newest(struct chain *c, u32 newest, const char *name)
@@ -201,8 +202,9 @@ int chain_open(struct chain *c, const struct backup_options *o, const char *name
 	random_uuid(uuid);
 	snprintf(c->part, sizeof(c->part), PART_PREFIX "%s", format_uuid(uuid, unique));
 	snprintf(c->sum_part, sizeof(c->sum_part), PART_PREFIX "%s" SUM_SUFFIX, unique);
+	snprintf(c->links_part, sizeof(c->links_part), PART_PREFIX "%s.links", unique);
 	ret = open_dir(c) ?: lock_dir(c, o->every ? max(o->every, LOCK_SECONDS) : 0) ?:
-	      sweep(c, &newest);
+	      sweep(c, &newest) ?: prune_links(path);
 	snprintf(c->file, sizeof(c->file), FILE_NAME, newest + 1);
 	note_path(c->note, notes, path);
 	c->base.path = path;
@@ -236,6 +238,7 @@ void chain_discard(const struct chain *c)
 {
 	unlinkat(c->dir, c->part, 0);
 	unlinkat(c->dir, c->sum_part, 0);
+	unlinkat(c->dir, c->links_part, 0);
 }
 
 void chain_close(struct chain *c)
@@ -259,6 +262,15 @@ static int create(const struct chain *c, const char *file, struct sink *out)
 	       sink_to_file(out, fd, c->path);
 }
 
+static int write_text(const struct chain *c, const char *file, const char *text)
+{
+	char sum[SINK_SUM_TEXT];
+	struct sink out;
+
+	return create(c, file, &out) ?: sink_write(&out, text, strlen(text)) ?:
+	       sink_close_file(&out, sum);
+}
+
 static int lost(const struct chain *c, const char *why)
 {
 	return fail(EXIT_ERROR, "the new file in %s %s; was the directory removed?", c->path, why);
@@ -266,7 +278,7 @@ static int lost(const struct chain *c, const char *why)
 
 int chain_write(struct chain *c, struct frozen *from, const struct image_request *req)
 {
-	char sum[SINK_SUM_TEXT], backing[BACKING_NAME], text[SUMS_TEXT];
+	char sum[SINK_SUM_TEXT], backing[BACKING_NAME], text[SUMS_TEXT], links[SUMS_TEXT];
 	struct label l;
 	struct sink out;
 	const char *why;
@@ -279,9 +291,10 @@ int chain_write(struct chain *c, struct frozen *from, const struct image_request
 	why = ret ? NULL : read_head(c, c->part, &l, backing);
 	if (ret || why)
 		return ret ?: lost(c, why);
-	sums_text(text, sum, c->file, l.depth ? c->below : "");
-	return create(c, c->sum_part, &out) ?: sink_write(&out, text, strlen(text)) ?:
-	       sink_close_file(&out, sum);
+	sums_text(text, sum, c->file);
+	sums_links_text(links, sum, c->file, &c->below);
+	ret = l.depth ? write_text(c, c->links_part, links) : EXIT_OK;
+	return ret ?: write_text(c, c->sum_part, text);
 }
 
 static int give_name(const struct chain *c, const char *part, const char *file)
@@ -291,7 +304,16 @@ static int give_name(const struct chain *c, const char *part, const char *file)
 	return EXIT_OK;
 }
 
-/* The checksum comes first, so each file that has its name has one. */
+/* A full backup has no links, but a lost backup with its number may have left some. */
+static int publish_links(const struct chain *c, const struct label *l)
+{
+	if (l->depth)
+		return give_name(c, c->links_part, LINKS_NAME(c->file));
+	unlinkat(c->dir, LINKS_NAME(c->file), 0);
+	return EXIT_OK;
+}
+
+/* The checksums come first, so each file that has its name has them. */
 int chain_publish(struct chain *c, u64 generation)
 {
 	char backing[BACKING_NAME], sum[CHAIN_PART];
@@ -306,7 +328,8 @@ int chain_publish(struct chain *c, u64 generation)
 	snprintf(sum, sizeof(sum), "%s" SUM_SUFFIX, c->file);
 	if (!faccessat(c->dir, sum, F_OK, 0))
 		fprintf(stderr, "An earlier %s was lost or never finished; this one takes its name.\n", c->file);
-	ret = give_name(c, c->sum_part, sum) ?: give_name(c, c->part, c->file);
+	ret = give_name(c, c->sum_part, sum) ?: publish_links(c, &l) ?:
+	      give_name(c, c->part, c->file);
 	if (ret)
 		return ret;
 	c->newest = l;

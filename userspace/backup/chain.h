@@ -20,9 +20,9 @@
  * @newest: the label of its newest file, or zeros.  Its time is 0 if the file does not count
  * @base: what the next backup may build on
  * @why_full: "", or why it must not build on the newest chain
- * @below: the lines of its checksum file that name @base
+ * @below: the links of @base
  * @file: its name
- * @part, @sum_part: its name, and that of its checksum, until it is whole
+ * @part, @sum_part, @links_part: its name, and those of its checksums, until it is whole
  * @earns_note: see image_write()
  */
 struct chain {
@@ -33,10 +33,11 @@ struct chain {
 	struct label newest;
 	struct base base;
 	char why_full[80];
-	char below[SUMS_TEXT];
+	struct links below;
 	char file[BACKING_NAME];
 	char part[CHAIN_PART];
 	char sum_part[CHAIN_PART];
+	char links_part[CHAIN_PART];
 	bool earns_note;
 };
 

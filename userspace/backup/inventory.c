@@ -107,20 +107,18 @@ static bool find_below(const struct inventory *inv, struct backup *b)
 
 static void read_files(const struct inventory *inv)
 {
-	char below[SUMS_TEXT] = "";
-	bool linked = false;
+	struct links below = { };
 
 	inventory_for_each(b, inv) {
 		b->has_label = read_label(inv->dir, b);
 		b->marked = b->has_label &&
 			    !faccessat(inv->dir, MARK_NAME(b->file, &b->label), F_OK, 0);
-		if (b->has_label && !b->label.depth) {
-			below[0] = 0;
-			linked = true;
-		}
+		if (!b->label.depth)
+			below.nr = 0;
 		if (b->has_label && find_below(inv, b))
-			note_flaw(b, sums_read(inv->dir, b->file, b->sum, linked ? below : NULL));
-		linked &= !b->flaw[0];
+			note_flaw(b, sums_read(inv->dir, b->file, b->sum, &below));
+		if (b->flaw[0])
+			below.nr = 0;
 	}
 }
 
@@ -176,6 +174,12 @@ const struct backup *backup_obstacle(const struct backup *b)
 		if (b->flaw[0] || b->marked)
 			oldest = b;
 	return oldest;
+}
+
+bool backup_needs_later(const struct backup *b)
+{
+	b = backup_obstacle(b);
+	return b && b->label.later;
 }
 
 const char *backup_flaw(const struct backup *b)

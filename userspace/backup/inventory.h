@@ -71,6 +71,9 @@ bool backup_same_volume(const struct backup *a, const struct backup *b);
 /* The oldest file that keeps @b from being restored, or NULL */
 const struct backup *backup_obstacle(const struct backup *b);
 
+/* Is that a file of a later release?  Then @b may well be sound. */
+bool backup_needs_later(const struct backup *b);
+
 /* Words that follow the name of such a file */
 const char *backup_flaw(const struct backup *b);
 

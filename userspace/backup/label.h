@@ -18,6 +18,7 @@
  * @time: when the snapshot was made, in seconds since 1970
  * @lost_sectors: so many were lost on the member, and a restore of this file gives zeros there
  * @snapshot: the name of the pool's snapshot that it has, or "".  qcow2.c stores it apart
+ * @later: the file needs a later release, so the other fields are zeros
  */
 struct label {
 	char name[LABEL_NAME];
@@ -30,6 +31,7 @@ struct label {
 	u64 time;
 	u32 lost_sectors;
 	char snapshot[RAFTBLK_NAME_LEN];
+	bool later;
 };
 
 void label_encode(const struct label *l, u8 buf[LABEL_BYTES]);

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "../lib/error.h"
+#include "../lib/file.h"
 #include "../lib/text.h"
 #include "check.h"
 #include "prune.h"
@@ -86,7 +88,8 @@ static int delete_chain(const struct pruning *p)
 	for (u32 i = p->last - p->first + 1; !ret && i--;) {
 		const struct backup *b = &p->first[i];
 
-		ret = delete_file(p->inv, FORMAT("%s" SUM_SUFFIX, b->file)) ?:
+		ret = delete_file(p->inv, LINKS_NAME(b->file)) ?:
+		      delete_file(p->inv, FORMAT("%s" SUM_SUFFIX, b->file)) ?:
 		      delete_file(p->inv, MARK_NAME(b->file, &b->label)) ?:
 		      delete_file(p->inv, b->file);
 	}
@@ -100,6 +103,8 @@ static const char *why_kept(const struct pruning *p, const struct backup *b)
 
 	if (!b->has_label)
 		return b->flaw;
+	if (backup_needs_later(b))
+		return "builds on a file of a later release";
 	if (!is_own(p, b))
 		return OTHER_VOLUME;
 	if (fstatat(p->inv->dir, b->file, &st, AT_SYMLINK_NOFOLLOW) || !S_ISREG(st.st_mode))
@@ -146,5 +151,29 @@ int prune_chains(const char *path, const char *newest_file, u32 keep)
 		if (is_superseded(&p))
 			ret = prune_chain(&p);
 	}
+	return ret;
+}
+
+/* While a backup has a flaw, its links stay: they may be all that shows it to sha256sum. */
+static bool is_left_over(const struct inventory *inv, const char *name)
+{
+	const char *file = FORMAT(FILE_NAME, (u32)strtoul(name, NULL, 10));
+	const struct backup *b;
+
+	if (!backup_number(file) || strcmp(name, LINKS_NAME(file)))
+		return false;
+	b = inventory_find(inv, file);
+	return !b || (!backup_obstacle(b) && sums_links_are_stale(inv->dir, file));
+}
+
+int prune_links(const char *path)
+{
+	struct inventory inv __inventory_close = { };
+	int ret = inventory_open(&inv, path);
+	DIR *dir __closedir = ret ? NULL : opendir(path);
+
+	for (const struct dirent *e; dir && (e = readdir(dir));)
+		if (is_left_over(&inv, e->d_name) && !unlinkat(inv.dir, e->d_name, 0))
+			fprintf(stderr, "%s/%s: deleted, because it fits no backup\n", path, e->d_name);
 	return ret;
 }

@@ -12,4 +12,10 @@
  */
 int prune_chains(const char *path, const char *newest_file, u32 keep);
 
+/*
+ * Delete the links of backups that are gone.  Older releases and scripts do not know these files,
+ * and 'sha256sum -c *.sha256' would fail for them.  The caller holds the directory's lock.
+ */
+int prune_links(const char *path);
+
 #endif /* RAFTBLK_TOOL_BACKUP_PRUNE_H */

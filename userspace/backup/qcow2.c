@@ -13,6 +13,7 @@
 #define EXTENSION_BITMAPS	0x23852875
 #define EXTENSION_LABEL		0x72626c6b	/* "rblk" */
 #define EXTENSION_SNAPSHOT	0x7262736e	/* "rbsn" */
+#define EXTENSION_NEEDS		0x72626e64	/* "rbnd" */
 #define AUTOCLEAR_BITMAPS	1
 #define BITMAP_TRACKS_WRITES	1
 
@@ -161,7 +162,7 @@ static u32 put_extension(u32 at, u32 type, const void *data, u32 length)
 	return at + sizeof(e) + DIV_ROUND_UP(length, 8) * 8;
 }
 
-/* Return where they end. */
+/* Return where they end.  Releases 0.3 and 0.4 need this order, and read only 408 bytes. */
 static u32 put_extensions(const struct qcow2 *q, const struct layout *at)
 {
 	const struct bitmaps bitmaps = {
@@ -279,41 +280,81 @@ int qcow2_write_end(const struct qcow2 *q, struct sink *out)
 
 /* ---- reading ---- */
 
-/* The part of the first cluster that is in use.  Release 0.3 reads no more than this. */
-struct head {
+/* The first cluster */
+union head {
 	struct header header;
-	struct extension extension;
-	u8 label[LABEL_BYTES];
-	struct extension second;
-	char rest[120];
+	char byte[CLUSTER_BYTES];
 };
 
-static bool has_only_qcow2_below(const struct head *h)
+/* What a later release puts into EXTENSION_NEEDS.  This release knows none of the features. */
+struct needs {
+	__le64 features;
+	char release[16];
+};
+
+/* The data of an extension; NULL if the file has none of that type */
+struct span {
+	const char *data;
+	u32 length;
+};
+
+/* @only_qcow2: no extension gives the backing file another format */
+struct extensions {
+	struct span label, snapshot, needs;
+	bool only_qcow2;
+};
+
+static void note_extension(struct extensions *x, u32 type, struct span s)
 {
-	const char *bytes = (const char *)h;
+	if (type == EXTENSION_LABEL)
+		x->label = s;
+	else if (type == EXTENSION_SNAPSHOT)
+		x->snapshot = s;
+	else if (type == EXTENSION_NEEDS)
+		x->needs = s;
+	else if (type == EXTENSION_FORMAT)
+		x->only_qcow2 &= s.length == strlen("qcow2") && !memcmp(s.data, "qcow2", s.length);
+}
+
+/* Skip those that are unknown.  Return whether the list has its end. */
+static bool read_extensions(const union head *h, struct extensions *x)
+{
 	struct extension e;
 
-	for (u64 at = sizeof(h->header); at + sizeof(e) <= sizeof(*h);) {
+	*x = (struct extensions){ .only_qcow2 = true };
+	for (u64 at = be32toh(h->header.header_length); at + sizeof(e) <= sizeof(*h);) {
 		u64 length;
 
-		memcpy(&e, bytes + at, sizeof(e));
+		memcpy(&e, h->byte + at, sizeof(e));
 		at += sizeof(e);
 		length = be32toh(e.length);
 		if (!e.type || at + length > sizeof(*h))
 			return !e.type;
-		if (be32toh(e.type) == EXTENSION_FORMAT &&
-		    (length != strlen("qcow2") || memcmp(bytes + at, "qcow2", length)))
-			return false;
+		note_extension(x, be32toh(e.type), (struct span){ h->byte + at, length });
 		at += round_up(length, 8);
 	}
 	return false;
 }
 
-/* qemu-img obeys the whole header.  With other values, it may read any file of this machine. */
-static bool is_as_written(const struct head *head, const struct label *l)
+/* Return NULL, or words that follow the file's name and last until the next call. */
+static const char *later_release(struct span s)
 {
-	const struct header *h = &head->header;
+	static char words[80];
+	struct needs needs = { 0 };
+	char release[sizeof(needs.release)];
 
+	if (s.data)
+		memcpy(&needs, s.data, min_t(size_t, s.length, sizeof(needs) - 1));
+	if (!needs.features)
+		return NULL;
+	snprintf(words, sizeof(words), "needs a later release of raftblk%s",
+		 sscanf(needs.release, "%15[0-9.]", release) == 1 ? FORMAT(" (%s)", release) : "");
+	return words;
+}
+
+/* qemu-img obeys the whole header.  With other values, it may read any file of this machine. */
+static bool is_as_written(const struct header *h, const struct label *l)
+{
 	for (const char *c = l->name; *c; c++)
 		if (*c <= ' ' || *c > '~')
 			return false;
@@ -322,33 +363,50 @@ static bool is_as_written(const struct head *head, const struct label *l)
 	       be32toh(h->cluster_bits) == CLUSTER_BITS &&
 	       h->l1_offset == offset_of(L1_CLUSTER, 0) &&
 	       l->moment.sectors && l->moment.sectors <= SECTORS_MAX &&
-	       be64toh(h->size) == l->moment.sectors * 512 && has_only_qcow2_below(head);
+	       be64toh(h->size) == l->moment.sectors * 512;
+}
+
+/* Return false if the header is damaged.  An extension may have grown at its end. */
+static bool decode_head(const union head *h, const struct extensions *x, struct label *l,
+			char backing[BACKING_NAME])
+{
+	u64 offset = be64toh(h->header.backing_offset), length = be32toh(h->header.backing_length);
+
+	if (x->label.length < LABEL_BYTES || !label_decode(l, (const u8 *)x->label.data) ||
+	    !is_as_written(&h->header, l) || !x->only_qcow2 || length >= BACKING_NAME ||
+	    offset > sizeof(*h) - length)
+		return false;
+	snprintf(backing, BACKING_NAME, "%.*s", (int)length, h->byte + offset);
+	if (!x->snapshot.data)
+		return true;
+	memcpy(l->snapshot, x->snapshot.data,
+	       min_t(size_t, x->snapshot.length, sizeof(l->snapshot) - 1));
+	return !snapshot_name_problem(l->snapshot);
 }
 
 const char *qcow2_read_head(int fd, struct label *l, char backing[BACKING_NAME])
 {
-	struct head h = { 0 };
-	u64 offset, length;
+	struct extensions x = { 0 };
+	union head h = { .byte = "" };
+	const char *later;
 	struct stat st;
+	bool whole;
 
+	*l = (struct label){ };
 	if (fstat(fd, &st) || pread(fd, &h, sizeof(h), 0) < 0)
 		return "cannot be read";
+	whole = be32toh(h.header.magic) == MAGIC && read_extensions(&h, &x);
+	/* This comes first, because a later release may change all the rest. */
+	later = later_release(x.needs);
+	l->later = later;
+	if (later)
+		return later;
 	if (st.st_size < CLUSTER_BYTES)
 		return "was cut off";
-	if (be32toh(h.header.magic) != MAGIC || be32toh(h.extension.type) != EXTENSION_LABEL)
+	if (!x.label.data)
 		return "was not written by raftblk, or was changed since";
-	offset = be64toh(h.header.backing_offset);
-	length = be32toh(h.header.backing_length);
-	if (!label_decode(l, h.label) || length >= BACKING_NAME || offset > sizeof(h) - length)
+	if (!whole || !decode_head(&h, &x, l, backing))
 		return "has a damaged header";
-	if (!is_as_written(&h, l))
-		return "has a damaged header";
-	if (be32toh(h.second.type) == EXTENSION_SNAPSHOT) {
-		memcpy(l->snapshot, h.rest, sizeof(l->snapshot) - 1);
-		if (snapshot_name_problem(l->snapshot))
-			return "has a damaged header";
-	}
-	snprintf(backing, BACKING_NAME, "%.*s", (int)length, (char *)&h + offset);
 	if ((u64)st.st_size < l->file_bytes)
 		return "was cut off";
 	return (u64)st.st_size > l->file_bytes ? "was changed since it was written" : NULL;

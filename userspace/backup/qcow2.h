@@ -54,7 +54,10 @@ u64 qcow2_count_stored(const struct qcow2 *q);
 int qcow2_write_head(struct qcow2 *q, struct sink *out);
 int qcow2_write_end(const struct qcow2 *q, struct sink *out);
 
-/* Read a file that was written here.  Return NULL, or words that follow its name. */
+/*
+ * Read a file that raftblk has written.  Return NULL, or words that follow its name.  @l->later is
+ * valid in both cases.
+ */
 const char *qcow2_read_head(int fd, struct label *l, char backing[BACKING_NAME]);
 
 /*

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <fcntl.h>
 #include <libgen.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "../lib/error.h"
 #include "../lib/file.h"
+#include "../lib/text.h"
 #include "check.h"
 #include "qemu_img.h"
 #include "restore.h"
@@ -33,16 +35,33 @@ static int find_file(struct restore *r, const char *path)
 {
 	r->top = inventory_find(&r->inv, basename(strdupa(path)));
 	return r->top ? EXIT_OK :
-	       fail(EXIT_ERROR, "%s has not the name of a backup, such as 0001.qcow2. A backup from a pipe has no "
-		    "sum, so restore it with qemu-img; see " DOCUMENTS "/backup.md", path);
+	       fail(EXIT_ERROR, "%s has not the name of a backup, such as 0001.qcow2; 'raftblk backups %s' lists "
+		    "them. If it is a backup from a pipe, it has no sum, so restore it with qemu-img; see "
+		    DOCUMENTS "/backup.md", path, r->dir);
 }
 
-static int find_top(struct restore *r, const char *path)
+/* Follow a link such as latest.qcow2, but only as far as the first name of a backup. */
+static void follow_links(char path[PATH_MAX])
 {
+	for (int i = 0; i < MAXSYMLINKS && !backup_number(basename(FORMAT("%s", path))); i++) {
+		char to[PATH_MAX] = "";
+		const char *folder = dirname(FORMAT("%s", path));
+
+		if (readlink(path, to, sizeof(to) - 1) < 0)
+			return;
+		text_format(path, "%s%s", to[0] == '/' ? "" : FORMAT("%s/", folder), to);
+	}
+}
+
+static int find_top(struct restore *r, const char *typed)
+{
+	char *path = FORMAT("%s", typed);
 	struct stat st;
 
 	if (stat(path, &st))
 		return fail(errno == ENOENT ? REFUSED(NOT_FOUND) : code_of(errno), "%s: %m", path);
+	if (!S_ISDIR(st.st_mode))
+		follow_links(path);
 	snprintf(r->dir, sizeof(r->dir), "%s", S_ISDIR(st.st_mode) ? path : dirname(strdupa(path)));
 	for (size_t len = strlen(r->dir); len > 1 && r->dir[len - 1] == '/';)
 		r->dir[--len] = 0;
@@ -54,6 +73,9 @@ static int find_top(struct restore *r, const char *path)
 
 static int refuse(const struct restore *r, const struct backup *bad, const char *why)
 {
+	if (bad->label.later)
+		return fail(REFUSED(UNSUPPORTED), "%s/%s %s. Upgrade this machine, or restore on one that has "
+			    "that release", r->dir, bad->file, why);
 	return fail(REFUSED(DAMAGED), "%s/%s %s. So %s cannot be restored; 'raftblk backups --check' says "
 		    "which files can", r->dir, bad->file, why, bad == r->top ? "it" : r->top->file);
 }

@@ -16,7 +16,8 @@ static void add_json(struct json_object *j, const struct backup *b)
 	const struct label *l = &b->label;
 
 	j_set_str(j, "file", b->file);
-	j_set_str(j, "state", bad ? "broken" : b->checked ? "good" : "unchecked");
+	j_set_str(j, "state", backup_needs_later(b) ? "unsupported" : bad ? "broken" :
+			      b->checked ? "good" : "unchecked");
 	if (bad)
 		j_set_str(j, "error", FORMAT("%s %s", bad->file, backup_flaw(bad)));
 	if (!b->has_label)
@@ -47,9 +48,11 @@ static void add_row(struct table *t, const struct backup *b)
 	const struct backup *bad = backup_obstacle(b);
 	const struct label *l = &b->label;
 
-	table_row(t, bad ? "red" : l->lost_sectors ? "yellow" : NULL);
+	table_row(t, bad && !backup_needs_later(b) ? "red" : bad || l->lost_sectors ? "yellow" : NULL);
 	table_add(t, 0, "%s", b->file);
-	if (bad && bad != b)
+	if (backup_needs_later(b))
+		table_add(t, 7, "with a later release");
+	else if (bad && bad != b)
 		table_add(t, 7, "no, needs %s", bad->file);
 	else
 		table_add(t, 7, "%s", bad ? "no" : b->checked ? "yes" : "not checked");
@@ -93,13 +96,18 @@ static void print_remarks(const struct inventory *inv)
 /* An empty directory is an error, because it may be a mount point without its filesystem. */
 static int judge(const struct inventory *inv)
 {
-	u32 broken = 0;
+	u32 broken = 0, later = 0;
 
 	fflush(stdout);
 	if (!inv->nr)
 		return inventory_refuse_empty(inv);
-	inventory_for_each(b, inv)
-		broken += !!backup_obstacle(b);
+	inventory_for_each(b, inv) {
+		later += backup_needs_later(b);
+		broken += backup_obstacle(b) && !backup_needs_later(b);
+	}
+	if (later && !broken)
+		return fail(REFUSED(UNSUPPORTED), "%u of %u backups in %s need a later release of raftblk; "
+			    "upgrade this machine", later, inv->nr, inv->path);
 	return !broken ? EXIT_OK :
 	       fail(REFUSED(DAMAGED), "%u of %u backups in %s cannot be restored", broken, inv->nr, inv->path);
 }
@@ -140,9 +148,9 @@ const struct verb backups_verb = {
 	"The exit code is 1 if a backup cannot be restored, or if there is none. The command\n"
 	"needs no kernel module.\n"
 	"\n"
-	"In JSON, each backup has file and state: good, unchecked, or broken with an error. If\n"
-	"its header is sound, it also has chain, volume, uuid, time, size, block_size, file_size,\n"
-	"lost_bytes, and perhaps snapshot.\n"
+	"In JSON, each backup has file and state: good, unchecked, broken, or unsupported if it\n"
+	"needs a later release. The last two have an error. If its header is sound, it also has\n"
+	"chain, volume, uuid, time, size, block_size, file_size, lost_bytes, and perhaps snapshot.\n"
 	"\n"
 	"Example: raftblk backups /backup/tank/db --check",
 };

@@ -117,10 +117,12 @@ def give(lab, node, folder=DIR):
 def take(lab, node, folder=DIR):
     """Return the path of the new file on the host."""
     new = sorted(set(node.run(f'ls {folder}').out.split()) - set(os.listdir(store(lab, folder))))
-    expect('new files', new, [new[0], f'{new[0]}.sha256'])
+    file = f'{new[0][:4]}.qcow2'
+    expect('new files', [name for name in new if name != f'{file[:4]}.links.sha256'],
+           [file, f'{file}.sha256'])
     for name in new:
         node.pull(f'{folder}/{name}', f'{store(lab, folder)}/{name}')
-    return f'{store(lab, folder)}/{new[0]}'
+    return f'{store(lab, folder)}/{file}'
 
 
 def back_up(lab, node, name=VOLUME, folder=DIR, hook=''):

@@ -5,6 +5,7 @@ n2 is on a thick logical volume, and n3 on a thin one, whose pool fills while a 
 volume begins without any feature.
 """
 
+import glob
 import os
 import re
 
@@ -54,8 +55,8 @@ def form(lab, *options):
 
 def forget(path):
     """Take the newest file out of the chain again."""
-    os.remove(path)
-    os.remove(f'{path}.sha256')
+    for name in glob.glob(path.removesuffix('qcow2') + '*'):
+        os.remove(name)
 
 
 def repair(lab, volume):
