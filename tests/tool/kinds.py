@@ -24,6 +24,7 @@ VOLUMES = (
     {'minor': 901, 'name': 'wide', 'shards': 2, 'copies': 3},
     {'minor': 902, 'name': 'tank', 'is-pool': 1},
     {'minor': 903, 'name': 'db', 'pool': 'tank'},
+    {'minor': 909, 'name': 'my-vol'},
     # A copy without a device, whose name another volume has.
     {'minor': 904, 'name': 'plain', 'pool': 'tank', 'bare': 1},
     # A device, and a copy that came later.

@@ -28,6 +28,9 @@ echo 1700000000 86400 > "$TMP/vol0.stamp"
 sed 's/"n2"/"a\\"b\\\\c"/' "$TMP/volumes" > "$TMP/odd"
 "$O/userspace/toolunit" --metrics "$TMP/odd" | grep -qF 'member="a\"b\\c",id="2"'
 result $? "quotes and backslashes in a name are escaped"
+sed 's/"n2"/"b\xfcro-\xc3\xbc"/' "$TMP/volumes" > "$TMP/odd"
+"$O/userspace/toolunit" --metrics "$TMP/odd" | grep -qF $'member="b?ro-\xc3\xbc",id="2"'
+result $? "a name in Latin-1 gives a label in UTF-8"
 
 well_formed()
 {

@@ -234,7 +234,7 @@ check "restic: the repository" follow 1
 check "restic: the first day" follow 2
 day 9
 check "restic: the second day" follow 2
-says "Files: +2 new, +0 changed, +2 unmodified"
+says "Files: +3 new, +0 changed, +2 unmodified"
 mv "$DIR" lost && mkdir "$DIR"
 refused "restic: an empty mount point displaces nothing" 2 "No such file" follow 2
 check "restic: the files come back" follow 3

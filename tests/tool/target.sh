@@ -29,6 +29,10 @@ refused "a move of shards" 2 "both machines" tool balance wide --from 1 --to 2
 refused "a move to the same machine" 2 "same machine" tool balance db --from 1 --to 1
 refused "a move to no machine" 1 "no machine with" tool balance db --from 1 --to 9
 refused "a machine twice" 2 "twice" tool create tank/new --size 1G --on 1,1
+refused "machines with spaces between them" 2 "names 1 twice" tool create tank/new --size 1G --on '1 2, 1'
+refused "the same without quotes" 2 "If '2' is no device" tool create tank/new --size 1G --on 1 2
+refused "a balance of one volume" 2 "name it as 'tank'.*add --from NODE --to NODE" tool balance tank/db
+refused "a member for one volume" 2 "copies=N" tool member add tank/db
 refused "an empty name of a machine" 2 "commas" tool create tank/new --size 1G --on 1,
 refused "more machines than copies" 2 "give --copies" tool create tank/new --size 1G --copies 1 --on 1,2
 refused "machines for a clone" 2 "only be 'any'" tool create tank/new --from tank/db@x --on 1
@@ -42,4 +46,30 @@ for words in "verify tank/brief --rewrite 2 --yes" "transfer tank/brief 2" "stat
 	refused "$words: the minor is another volume's now" 1 "no longer up" tool "${line[@]}"
 	sends "" "${line[@]}" 2> /dev/null
 done
+
+# ---- what the user may have meant ----
+
+end_if_short
+hints()		# hints CODE PATTERN WORD...: one line has the hint, and no other one guesses
+{
+	refused "${*:3}" "$1" "$2" tool "${@:3}"
+	result "$(grep -c 'For a volume in the pool' "$TMP/err")" "${*:3}: no pool is suggested"
+}
+hints 2 "'raftblk set tank/db copies=3'" set tank/db --copies 3
+hints 2 "'raftblk set tank/new cache=writeback'" create tank/new --size 1G --cache=writeback
+hints 2 "an option: --size=1G" create tank/new size=1G
+hints 2 "an option: --keep=3" backup tank/db /backup keep=3
+hints 2 "two dashes: --size" create tank/new -size 1G
+hints 2 "leave out --size" resize tank/db --size 2G
+hints 2 "'raftblk resize tank/db .2G'" resize +2G tank/db
+hints 1 "'raftblk backup tank/db $TMP'" backup "$TMP" tank/db
+hints 1 "'raftblk backups DIR'" backup list "$TMP"
+hints 2 "'raftblk restore DIR POOL/NAME'" backup restore "$TMP" tank/new
+hints 2 "'raftblk snapshot delete POOL" delete snapshot tank/db@a
+hints 2 "such as 'snapshot'" snapshots tank/db
+hints 1 "raftblk-backup@..systemd-escape tank/web-1..timer" backup tank/web/1 "$TMP" --every 1d
+hints 2 "raftblk-snapshot@..systemd-escape tank/web-1..timer" snapshot create tank/web/1@auto --keep 24
+hints 1 "systemd-escape my-vol" backup my/vol "$TMP"
+refused "a volume that is not there" 1 "tank/none" tool backup tank/none "$TMP"
+result "$(($(wc -l < "$TMP/err") != 1))" "gets no hint"
 end

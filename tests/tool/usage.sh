@@ -158,6 +158,11 @@ done | sort -u > "$TMP/causes"
 check "with --json, each verb names the cause" \
 	test "$(< "$TMP/causes")" = '{"cause":"invalid","message":"unknown option --no-such-option"}'
 refused "a verb without JSON takes --json" 1 '"cause":"not-found"' "$RAFTBLK" wipe "$DEV" --json
+for words in dump wipe rescue "create vol0 --addr $GOOD --no-up" "join $GOOD $DEV --addr 10.0.0.2 --token-file"; do
+	read -ra line <<< "$words"
+	refused "${line[0]}: a path that is not there" 1 '"cause":"not-found"' \
+		"$RAFTBLK" "${line[@]}" "$TMP/none" --json
+done
 check "version works without the module" "$RAFTBLK" version
 
 if [ -c /dev/full ]; then

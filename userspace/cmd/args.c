@@ -188,6 +188,7 @@ int args_parse(struct args *a, const struct verb *v, int argc, char **argv)
 	if (!check_required(a))
 		return 0;
 usage:
+	a->refused = i < argc && !a->command ? &argv[i] : NULL;
 	verb_usage(v);
 	return EXIT_USAGE + 1;
 }

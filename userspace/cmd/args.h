@@ -142,6 +142,7 @@ struct verb;
  * @opt: value of each option; "" for options without one, NULL if not given
  * @list: the options that may be repeated, in their order; each ARGS_MAX times at most
  * @command: the words after "--" if the verb has a command; the last one is NULL
+ * @refused: NULL, or the words from the one that the parser has not taken
  */
 struct args {
 	const struct verb *verb;
@@ -155,6 +156,7 @@ struct args {
 	} list[4 * ARGS_MAX];
 	int nr_list;
 	char **command;
+	char **refused;
 };
 
 /* What a verb does with a pool, and with one of its volumes */
@@ -183,6 +185,7 @@ enum verb_pools {
  * @unnamed: if the volume's name was left out, return where in the arguments it belongs, else -1.
  *	NULL if it has to be given, or if the verb does without it
  * @by_catalog: NULL, or tells the command lines for which POOLS_BY_NAME holds instead of @pools
+ * @for_pooled: NULL, or with POOLS_ROOT_ONLY a sentence on what to do for one volume of a pool
  * @any_module: it works with the module of the first release, too
  */
 struct verb {
@@ -195,6 +198,7 @@ struct verb {
 	const char *letters;
 	bool has_command;
 	const char *help;
+	const char *for_pooled;
 	int (*run)(const struct args *a);
 	int (*check)(const struct args *a);
 	int (*on[TARGET_KINDS])(struct target *t, const struct args *a);

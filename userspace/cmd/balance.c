@@ -99,6 +99,7 @@ const struct verb balance_verb = {
 	.on = { [TARGET_OTHER] = balance_volume, [TARGET_POOL] = balance_pool,
 		[TARGET_POOLED] = move_one },
 	.needs_up = true, .by_catalog = moves_one,
+	.for_pooled = "To move one copy of the volume, add --from NODE --to NODE",
 	.help =
 	"Run it on any machine, while the volume is in use. With shards, this machine does the\n"
 	"following, and so does each other one on which 'raftblk tend' runs:\n"

@@ -341,7 +341,8 @@ static int check_pooled_options(const struct args *a)
 
 	if (a->nr_pos > 1)
 		return fail(EXIT_USAGE, "'%s' names a volume in a pool, which takes no device; any other "
-			    "volume's name has no slash", a->pos[0]);
+			    "volume's name has no slash. If '%s' is no device: a size is one word after --size, "
+			    "and --on takes machines with commas and no spaces", a->pos[0], a->pos[1]);
 	if (o && o->use & FOR_POOLED)
 		return fail(EXIT_USAGE, "--%s does not go with --from, because the snapshot decides that%s",
 			    o->name, o->id == OPT_SIZE ? "; use 'raftblk resize' afterwards" : "");
@@ -411,10 +412,12 @@ static int parse_on(struct pool *p, const struct args *a, u32 copies, struct pla
 		return fail(EXIT_USAGE, "a clone begins on the machines that have the snapshot, so --on can only "
 			    "be 'any'; move its copies afterwards with 'raftblk balance'");
 	for (char *rest = strdupa(a->opt[OPT_ON]); rest && !ret;) {
-		const char *name = strsep(&rest, ",");
+		char *names = text_trim(strsep(&rest, ","));
 
-		ret = name[0] ? add_named(p, name, copies, where) :
-		      fail(EXIT_USAGE, "--on is 'any', or machines with commas between them, as in n1,n2");
+		if (!names[0])
+			return fail(EXIT_USAGE, "--on is 'any', or machines with commas between them, as in n1,n2");
+		for (const char *name; !ret && (name = strtok_r(names, " \t\n", &names));)
+			ret = add_named(p, name, copies, where);
 	}
 	return ret;
 }

@@ -38,12 +38,37 @@ void failure_suggest_pool(const struct args *a, int code)
 				name);
 }
 
+static bool was_missing(const char *path)
+{
+	const char *message = FORMAT("%s: %s", path ?: "", strerror(ENOENT));
+
+	return path && !strncmp(fail_last, message, strlen(message));
+}
+
+/*
+ * Only a path of the command line counts.  Programs take not-found for "it is deleted already", so
+ * a missing file of the tool's own must not have that cause.
+ */
+static bool names_missing_path(const struct args *a)
+{
+	for (int i = 0; i < a->nr_pos; i++)
+		if (was_missing(a->pos[i]))
+			return true;
+	for (int i = 0; i < OPT_MAX; i++)
+		if (was_missing(a->opt[i]))
+			return true;
+	return false;
+}
+
 /* Standard output belongs to the verb: it may be a backup, or another object of JSON. */
-void failure_print_json(int code)
+void failure_print_json(const struct args *a, int code)
 {
 	struct json_object *j = json_object_new_object();
+	enum raftblk_refusal cause = fail_cause(code);
 
-	j_set_str(j, "cause", spec_word(&spec_refusal, fail_cause(code)));
+	if (cause == RAFTBLK_REFUSAL_FAILED && names_missing_path(a))
+		cause = RAFTBLK_REFUSAL_NOT_FOUND;
+	j_set_str(j, "cause", spec_word(&spec_refusal, cause));
 	j_set_str(j, "message", fail_last);
 	fflush(stdout);
 	j_print_line(stderr, j);

@@ -9,6 +9,6 @@
 void failure_suggest_pool(const struct args *a, int code);
 
 /* Print the cause for programs; see Documentation/errors.md. */
-void failure_print_json(int code);
+void failure_print_json(const struct args *a, int code);
 
 #endif /* RAFTBLK_TOOL_FAILURE_H */

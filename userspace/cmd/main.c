@@ -9,6 +9,7 @@
 #include "../lib/pasted.h"
 #include "args.h"
 #include "failure.h"
+#include "hint.h"
 #include "verbs.h"
 
 /* If stderr is closed, the next file to be opened takes its number, and messages go there. */
@@ -80,11 +81,13 @@ int main(int argc, char **argv)
 	if (own_words(argc, argv) == argc)
 		argc = pasted_trim(argc, argv);
 	ret = run(&a, argc, argv);
-	if (ret == EXIT_ERROR || ret == EXIT_USAGE) {
+	if (ret == EXIT_ERROR || ret == EXIT_USAGE)
 		pasted_explain(own_words(argc, argv), argv);
+	if (ret == EXIT_NO_MODULE)
+		hint_print(&a, ret);
+	else if ((ret == EXIT_ERROR || ret == EXIT_USAGE) && !hint_print(&a, ret))
 		failure_suggest_pool(&a, ret);
-	}
 	if (ret && wants_json(argc, argv))
-		failure_print_json(ret);
+		failure_print_json(&a, ret);
 	return ret;
 }

@@ -330,6 +330,7 @@ const struct verb member_verb = {
 	.summary = "show and change the members of a volume",
 	.opts = member_opts, .on = { run_member }, .unnamed = unnamed_member,
 	.pools = POOLS_ROOT_ONLY,
+	.for_pooled = "'raftblk set POOL/NAME copies=N' changes how many copies the volume has",
 	.help =
 	"list NAME              show the members\n"
 	"add NAME               print the command that makes another machine a member\n"

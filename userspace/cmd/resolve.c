@@ -123,14 +123,13 @@ static void look_up(struct target *t)
 	snprintf(t->pool_name, sizeof(t->pool_name), "%s", vol ? vol->pool : "");
 }
 
-/* @names_node: the command line also names a machine */
-static int check_kind(const struct target *t, enum verb_pools how, bool names_node)
+/* @advice: NULL, or a sentence for a user who has named a volume in place of its pool */
+static int check_kind(const struct target *t, enum verb_pools how, const char *advice)
 {
 	if (how == POOLS_ROOT_ONLY && t->kind == TARGET_POOLED)
 		return fail(EXIT_USAGE, "'%s' is a volume in a pool, and this command is for the pool as a "
 			    "whole; name it as '%s'%s", t->typed, t->pool_name,
-			    names_node ? ". Give a machine by its name, because its number in the pool may be "
-			    "another one" : "");
+			    advice ? FORMAT(". %s", advice) : "");
 	if (how == POOLS_VOLUMES_ONLY && t->kind == TARGET_POOL)
 		return fail(EXIT_USAGE, "'%s' is a pool; name one of its volumes, as in '%s/NAME'", t->typed,
 			    t->vol->name);
@@ -157,7 +156,8 @@ static int resolve(struct target *t, struct args *a)
 	/* The catalog does not know a volume by its device. */
 	if (how == POOLS_BY_NAME && t->kind == TARGET_POOLED)
 		t->name = strcpy(a->name, t->vol->name);
-	return check_kind(t, how, a->nr_pos > at + 1 || a->opt[OPT_DRAIN]);
+	return check_kind(t, how, a->nr_pos <= at + 1 && !a->opt[OPT_DRAIN] ? a->verb->for_pooled :
+			  "Give a machine by its name, because its number in the pool may be another one");
 }
 
 int target_open_pool(struct target *t)

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "../lib/error.h"
+#include "../lib/text.h"
 #include "verbs.h"
 
 #define VERB_ROW(name, heading)		&name##_verb,
@@ -27,5 +28,11 @@ int verb_refuse(const char *name)
 		hint = ", and 'raftblk status' the pools and volumes";
 	else if (!strcmp(name, "pool"))
 		hint = ", and 'raftblk help pool' those for a pool";
+	else if (!strcmp(name, "rollback"))
+		hint = ", and 'raftblk snapshot rollback' goes back to a snapshot";
+	for (size_t i = 0; verbs[i]; i++)
+		if (!strcasecmp(name, verbs[i]->name) || !strcmp(name, FORMAT("%ss", verbs[i]->name)))
+			return fail(EXIT_USAGE, "unknown verb '%s'; 'raftblk help' lists the verbs, such as '%s'",
+				    name, verbs[i]->name);
 	return fail(EXIT_USAGE, "unknown verb '%s'; 'raftblk help' lists the verbs%s", name, hint);
 }

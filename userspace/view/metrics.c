@@ -114,7 +114,7 @@ char *metrics_escape(const char *text, char value[METRICS_VALUE])
 		*p++ = *c == '\n' ? 'n' : *c;
 	}
 	*p = 0;
-	return value;
+	return utf8_clean(value);
 }
 
 static void print_states(struct nl_volume *volumes)
