@@ -5,6 +5,7 @@
 core := base/rate
 core += $(addprefix format/,clients config entry feature history keys lock lost meta places \
 	sections slots vmap writers)
+core += verdict/copy
 core += msg/kind msg/wire msg/wire_change msg/wire_service
 core += $(addprefix initiator/,client forward initiator move open openers read request service \
 	write)

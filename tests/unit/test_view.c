@@ -64,3 +64,29 @@ REPLICA_TEST(view_short_writer, "a client is told at once when a writer comes")
 	raftblk_view_step(rep);
 	check(raftblk_view_poll(rep, &m) && m.to == EARLY);
 }
+
+/* The bits of member 3 in the view, if the leader knows this of it: 1 is good, 2 is behind. */
+static u32 bits_with(u32 troubles, u64 lag_ms)
+{
+	struct raftblk_replica *rep = &W1->rep;
+	struct raftblk_member_health *h = (void *)raftblk_health_find(rep, 3);
+	u32 slot = raftblk_config_find(&rep->raft.config, 3);
+	struct raftblk_disk_view v;
+
+	h->seen = troubles;
+	h->lag_ms = lag_ms;
+	raftblk_replica_view(rep, &v);
+	return (le16_to_cpu(v.good) >> slot & 1) | (le16_to_cpu(v.behind) >> slot & 1) << 1;
+}
+
+REPLICA_TEST(view_late, "the view counts on no late or deaf member, and a shard keeps its copy")
+{
+	start_with_client();
+	check(bits_with(0, 0) == 1);
+	check(bits_with(0, 60000) == 2);
+	check(bits_with(RAFTBLK_TROUBLE_STALLED, 60000) == 0);
+	check(bits_with(RAFTBLK_TROUBLE_DEAF, 0) == 0);
+	W1->rep.super.shard = 1;
+	check(bits_with(RAFTBLK_TROUBLE_DEAF, 0) == 2);
+	W1->rep.super.shard = 0;
+}

@@ -11,6 +11,7 @@
 #include "../lib/signals.h"
 #include "../lib/text.h"
 #include "../module/nl.h"
+#include "../module/observe.h"
 #include "leftover.h"
 
 #define ACTIVE		"/dev/mapper/*[!-]-" BACKUP_LV_PREFIX "????????"
@@ -117,7 +118,8 @@ static bool sweep(const struct vg *vg)
 /* The root of a pool stands for its copies. */
 static bool group_of(const struct nl_volume *vol, struct vg *vg)
 {
-	return vol->has.path && !vol->has.pool && !vol->fault && lvm_group_of(vol->path, vg);
+	return vol->has.path && !vol->has.pool && !observe_error(vol) &&
+	       lvm_group_of(vol->path, vg);
 }
 
 /*

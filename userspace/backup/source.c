@@ -9,6 +9,7 @@
 #include "../cluster/read_index.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../module/observe.h"
 #include "../module/volume.h"
 #include "../view/health.h"
 #include "source.h"
@@ -107,17 +108,18 @@ int source_refuse(const struct source *s, const char *flaw)
 /* A backup of old data would look like a good one, night after night. */
 static const char *flaw_of(struct nl_volume *vol, bool force)
 {
-	u64 troubles = or_zero(member_self(vol), troubles), ms;
+	enum raftblk_copy_state state = observe_own_in_group(vol);
 
-	if (vol->fault || vol->removed || vol->has.elsewhere)
+	if (!raftblk_copy_is(state, RAFTBLK_IS_RUNNING))
 		return "has stopped";
-	if (health_silent_disk(vol, &ms) || troubles & RAFTBLK_TROUBLE_DISK_HANGS)
+	if (state == RAFTBLK_COPY_DISK_SILENT ||
+	    or_zero(member_self(vol), troubles) & RAFTBLK_TROUBLE_DISK_HANGS)
 		return "is on a disk that does not answer";
-	if (vol->has.catchup || vol->behind)
+	if (!raftblk_copy_is(state, RAFTBLK_IS_COMPLETE))
 		return "is catching up";
 	if (vol->lost_blocks && !force)
 		return rules_lost_blocks;
-	if (troubles & (RAFTBLK_TROUBLE_LATE | RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_DEAF))
+	if (!raftblk_copy_is(state, RAFTBLK_IS_READABLE))
 		return "lags, so its data is old";
 	return vol->quorum ? NULL : "is cut off from the majority, so its data may be old";
 }
@@ -140,7 +142,7 @@ static int check_flaws(struct source *s, bool force)
 		if (ret)
 			return ret;
 		s->before = standing_of(vol);
-		if (vol->quorum || vol->fault || now_ms() >= until)
+		if (vol->quorum || !own_is(vol, RUNNING) || now_ms() >= until)
 			return !flaw_of(vol, force) ? EXIT_OK :
 			       source_refuse(s, flaw_of(vol, force));
 	}

@@ -10,6 +10,7 @@
 #include "../lib/error.h"
 #include "../lib/terminal.h"
 #include "../module/features.h"
+#include "../module/observe.h"
 #include "../module/volume.h"
 #include "../service/service.h"
 #include "access.h"
@@ -109,7 +110,7 @@ static int unshare_shards(const struct target *t, struct raftblk_change *c)
 		return ret;
 	c->to = vol->owner;
 	c->epoch = vol->owner_token;
-	if (!vol->quorum || vol->fault || vol->shared)
+	if (!vol->quorum || !own_is(vol, RUNNING) || vol->shared)
 		return fail(EXIT_ERROR, "%s: this member does not know yet which machine may go on writing. The "
 			    "command is not finished; run it again, here or on another member", t->name);
 	return change_shards(t, c);

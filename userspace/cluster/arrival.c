@@ -2,6 +2,7 @@
 #include <unistd.h>
 
 #include "../lib/clock.h"
+#include "../module/observe.h"
 #include "arrival.h"
 
 #define POLL_MS		20
@@ -13,7 +14,7 @@ void arrival_await(struct nl *nl, const struct group *group, u32 ms,
 	struct nl_volume *vol;
 
 	while (now_ms() < deadline && !nl_get_group(nl, group, &vol)) {
-		bool done = vol->fault || vol->removed || has_arrived(vol, what);
+		bool done = !own_is(vol, RUNNING) || has_arrived(vol, what);
 
 		spec_put(vol);
 		if (done)

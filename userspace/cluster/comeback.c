@@ -11,6 +11,7 @@
 #include "../lib/file.h"
 #include "../lib/systemd.h"
 #include "../module/command.h"
+#include "../module/observe.h"
 #include "../service/service.h"
 #include "../view/facts.h"
 #include "comeback.h"
@@ -46,7 +47,7 @@ bool comeback_is_due(struct nl_volume *vol, const struct copy *disk)
 	/* If both disks are gone, the member comes back with the one that has the data. */
 	if (disk->log ? is_gone(vol->path) : disk->elsewhere)
 		return false;
-	return is_gone(old) || vol->fault;
+	return is_gone(old) || own_is(vol, FAILED);
 }
 
 /* Count a return.  Return false if there were too many.  One that was typed clears the count. */
@@ -81,7 +82,7 @@ static bool goes_on(struct nl_volume *vol)
 
 	if (vol->fenced || (!vol->has.lease_until && service_state(vol->name)))
 		return false;
-	if (vol->fault)
+	if (own_is(vol, FAILED))
 		return vol->diskless;
 	facts_read(vol, &facts);
 	return vol->features & RAFTBLK_FEATURE_WRITERS && raftblk_facts_spare(&facts, ~0U, 0) > 0;

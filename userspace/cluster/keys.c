@@ -8,6 +8,7 @@
 #include "../lib/error.h"
 #include "../module/command.h"
 #include "../module/features.h"
+#include "../module/observe.h"
 #include "../module/volume.h"
 #include "../view/status.h"
 #include "arrival.h"
@@ -70,7 +71,7 @@ int keys_plain_token(struct target *t, struct token *token)
 	if (t->vol->keys_changing)
 		fprintf(stderr, "The key of %s changes as soon as there is a majority. This token ends then.\n",
 			t->name);
-	else if (t->vol->keys_version && (t->vol->fault || t->vol->removed))
+	else if (t->vol->keys_version && !own_is(t->vol, RUNNING))
 		fprintf(stderr, "This member no longer follows %s, so this token may have ended. Another "
 			"member prints the present one.\n", t->name);
 	return nl_fail(t->nl, t->name, member_token(t->nl, &t->group, token, NULL));

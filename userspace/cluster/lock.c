@@ -8,6 +8,7 @@
 #include "../lib/error.h"
 #include "../lib/random.h"
 #include "../module/features.h"
+#include "../module/observe.h"
 #include "../module/volume.h"
 #include "lock.h"
 
@@ -42,7 +43,8 @@ static bool know_machine(struct holder *h, struct nl *nl, struct nl_volume *vol)
 {
 	struct nl_volume *root __put = volume_or_empty(nl, VOLUME_GROUP(vol->pool));
 
-	if (member_is_client(root) || root->removed || !(root->features & RAFTBLK_FEATURE_DEVICES))
+	if (member_is_client(root) || own_is(root, REMOVED) ||
+	    !(root->features & RAFTBLK_FEATURE_DEVICES))
 		return false;
 	snprintf(h->pool, sizeof(h->pool), "%s", vol->pool);
 	member_parse_hex(vol->uuid, h->uuid, sizeof(h->uuid));

@@ -12,6 +12,7 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../module/command.h"
+#include "../module/observe.h"
 #include "../module/volume.h"
 #include "thin_guard.h"
 #include "thin_repairs.h"
@@ -82,14 +83,14 @@ static void guard_member(struct nl *nl, struct nl_volume *vol)
 {
 	enum thin_health health;
 
-	if (member_is_client(vol) || vol->fault == RAFTBLK_FAULT_SUSPECT)
+	if (member_is_client(vol) || observe_error(vol) == RAFTBLK_FAULT_SUSPECT)
 		return;
 	health = health_for_member(vol->path);
 	if (health == THIN_HEALTHY)
 		return;
 	if (nl_suspect(nl, GROUP_OF(vol)))
 		fail(0, "%s cannot be stopped: %s", vol->path, nl->error);
-	else if (!vol->fault)
+	else if (!observe_error(vol))
 		printf("%s: stopped, because its thin pool %s\n", vol->path,
 		       health == THIN_FAILED ? "has failed" : "no longer zeroes new blocks");
 	fflush(stdout);

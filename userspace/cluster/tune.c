@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "../lib/error.h"
+#include "../module/observe.h"
 #include "../module/shard.h"
 #include "ask.h"
 #include "tune.h"
@@ -67,7 +68,7 @@ static int set_rates(struct nl *nl, const char *volume, u32 shard, struct nl_set
 {
 	struct nl_volume *copy __put = NULL;
 
-	if (shard_copy(nl, volume, shard, &copy) || copy->removed || copy->fault)
+	if (shard_copy(nl, volume, shard, &copy) || !own_is(copy, RUNNING))
 		return EXIT_OK;
 	s.has_io_timeout = s.has_read_mode = false;
 	return tune_group(nl, SHARD_GROUP(volume, shard), &s);

@@ -4,6 +4,7 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/terminal.h"
+#include "../module/observe.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
 #include "wait.h"
@@ -14,13 +15,13 @@
 
 static int check_works(struct nl_volume *vol, const char *name)
 {
-	if (vol->removed)
+	if (own_is(vol, REMOVED))
 		return fail(REFUSED(NOT_MEMBER), "%s: this member was removed from the volume; 'raftblk status' "
 			    "says what to do", name);
-	if (vol->has.elsewhere)
+	if (observe_own(vol) == RAFTBLK_COPY_SUPERSEDED)
 		return fail(EXIT_ERROR, "%s: this member was also started on another machine; 'raftblk "
 			    "status' says what to do", name);
-	if (vol->fault)
+	if (own_is(vol, FAILED))
 		return fail(REFUSED(DAMAGED), "%s: this member has stopped; 'raftblk status' says why, and what to do",
 			    name);
 	return EXIT_OK;

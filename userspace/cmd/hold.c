@@ -8,6 +8,7 @@
 #include "../disk/keep.h"
 #include "../lib/error.h"
 #include "../module/nl.h"
+#include "../module/observe.h"
 #include "../module/volume.h"
 #include "args.h"
 #include "verbs.h"
@@ -41,7 +42,7 @@ static const char *find_obstacle(const char *path)
 	if (vol->shared)
 		return "the volume is shared, so other machines could write all the same; "
 		       "'raftblk set shared=no' changes that";
-	if (vol->fault)
+	if (own_is(vol, FAILED))
 		return "the member on this machine has stopped; 'raftblk status' says why";
 	if (!member_has_flag(member_self(vol), RAFTBLK_MEMBER_NEW))
 		return "the member on this machine has no vote; 'raftblk help member' says how a "

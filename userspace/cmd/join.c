@@ -20,6 +20,7 @@
 #include "../module/features.h"
 #include "../module/nl.h"
 #include "../module/node.h"
+#include "../module/observe.h"
 #include "../pool/admin.h"
 #include "adopt.h"
 #include "args.h"
@@ -34,11 +35,11 @@ static int refuse_second(struct nl_volume *vol)
 	const char *name = vol->name, *path = vol->path;
 	unsigned long long id = vol->node_id;
 
-	if (vol->removed)
+	if (own_is(vol, REMOVED))
 		return fail(REFUSED(NOT_MEMBER), "this machine was removed from volume '%s', but its old member is still up "
 			    "on %s. First run 'raftblk down %s' and, if nobody needs the data on that disk, "
 			    "'raftblk wipe %s'", name, path, name, path);
-	if (vol->is_pool && vol->fault)
+	if (vol->is_pool && own_is(vol, FAILED))
 		return fail(REFUSED(EXISTS), "this machine is already node %llu of the pool '%s'. If it has a new "
 			    "disk, add --replace %llu", id, name, id);
 	if (vol->is_pool)
@@ -69,7 +70,9 @@ static int check_not_member(struct nl *nl, const u8 *uuid, bool replaces)
 	if (ret)
 		return ret;
 	vol = list_find_text(all, uuid, text);
-	return !vol || (replaces && vol->is_pool && vol->fault) ? EXIT_OK : refuse_second(vol);
+	if (!vol || (replaces && vol->is_pool && own_is(vol, FAILED)))
+		return EXIT_OK;
+	return refuse_second(vol);
 }
 
 /* A member that replaces another one is of the same kind. */

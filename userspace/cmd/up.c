@@ -22,6 +22,7 @@
 #include "../lib/text.h"
 #include "../lvm/damage.h"
 #include "../module/nl.h"
+#include "../module/observe.h"
 #include "../module/volume.h"
 #include "../pool/admin.h"
 #include "../shard/admin.h"
@@ -140,7 +141,7 @@ static int start_rest(struct nl *nl, const char *path, bool wait, bool force)
 
 	if (vol && vol->is_pool)
 		ret = pool_up(nl, vol->name);
-	else if (vol && vol->shards && !vol->fault)
+	else if (vol && vol->shards && !own_is(vol, FAILED))
 		ret = site_start_copies(nl, path, wait, force);
 	if (ret)
 		lvm_tell_damage();
@@ -295,7 +296,7 @@ static void why_spare(struct nl *nl, const struct home_disk *d, char *why, size_
 		snprintf(why, size, "it has a shard, which comes up with the volume");
 	else if (raftblk_super_in_pool(&d->super))
 		snprintf(why, size, "it has a copy that comes up with its pool");
-	else if (vol && !vol->fault && !same_device(vol->path, d->rdev))
+	else if (vol && !own_is(vol, FAILED) && !same_device(vol->path, d->rdev))
 		snprintf(why, size, "the volume is up on %s", vol->path);
 	else if (d->self.replaced)
 		snprintf(why, size, "it was replaced by a copy");

@@ -10,6 +10,7 @@
 #include "../lib/address.h"
 #include "../lib/file.h"
 #include "hostnames.h"
+#include "observe.h"
 #include "volume.h"
 
 struct nl_volume *volume_or_empty(struct nl *nl, const struct group *group)
@@ -57,7 +58,7 @@ bool member_hands_over(const struct nl_volume *vol)
 {
 	if (!vol->has.pool || vol->bare || !(vol->features & RAFTBLK_FEATURE_DEVICES))
 		return false;
-	return (vol->fault || vol->removed) && vol->diskless;
+	return !own_is(vol, RUNNING) && vol->diskless;
 }
 
 bool member_has_ticket(struct nl_volume *vol)

@@ -4,6 +4,7 @@
 #include "../../kernel/core/replica/admin/verify.h"
 #include "command.h"
 #include "message.h"
+#include "observe.h"
 #include "volume.h"
 #include "whole.h"
 
@@ -144,7 +145,7 @@ static void add_copy(struct nl_volume *vol, struct nl_group *group, struct nl_vo
 	take(&group->copy, copy, catchup);
 	add_counters(vol, copy, false);
 	add_traffic(vol, group, copy);
-	if (group->copy.removed)
+	if (shard_is(&group->copy, REMOVED))
 		return;
 	if (group->copy.has.lost_blocks)
 		add_up(vol, &group->copy, lost_blocks);
@@ -200,7 +201,7 @@ static void add_bare_copies(struct nl *nl, struct nl_volume *volumes)
 		if (!vol->has.pool || !member_is_client(vol) || (!all && nl_get_all(nl, &all)))
 			continue;
 		list_for_each(copy, all) {
-			if (!copy->bare || copy->removed || strcmp(copy->uuid, vol->uuid))
+			if (!copy->bare || own_is(copy, REMOVED) || strcmp(copy->uuid, vol->uuid))
 				continue;
 			take(vol, copy, catchup);
 			take(vol, copy, verify);

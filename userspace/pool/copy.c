@@ -18,6 +18,7 @@
 #include "../lib/random.h"
 #include "../module/command.h"
 #include "../module/features.h"
+#include "../module/observe.h"
 #include "../module/volume.h"
 #include "chores.h"
 #include "copy.h"
@@ -354,7 +355,7 @@ static int take_down(struct pool *p, const u8 *uuid, bool force)
 
 	if (err == -EBUSY)
 		return fail(REFUSED(IN_USE), "%s/%s: this machine's copy %s, but its device is open here; unmount "
-			    "or close it", p->name, vol->name, vol->fault ? "has stopped" : "was replaced");
+			    "or close it", p->name, vol->name, own_is(vol, FAILED) ? "has stopped" : "was replaced");
 	return err ? pooled_fail(p, vol->name, err) : EXIT_OK;
 }
 

@@ -11,6 +11,7 @@
 #include "../lib/file.h"
 #include "../lib/random.h"
 #include "../lib/text.h"
+#include "../module/observe.h"
 #include "../module/volume.h"
 #include "../service/fstab.h"
 #include "../service/service.h"
@@ -96,7 +97,7 @@ static bool find_by_uuid(const struct pool *p, const u8 *uuid, struct nl_borrowe
 /* A learner may be dropped again.  Before the upgrade, the device would end with it. */
 static bool serves(struct nl_volume *copy)
 {
-	return copy && !copy->fault && !copy->removed && !copy->has.elsewhere &&
+	return copy && own_is(copy, RUNNING) &&
 	       member_has_flag(member_self(copy), RAFTBLK_MEMBER_NEW);
 }
 

@@ -164,7 +164,7 @@ struct pool_verdict judge_pool(const struct pool_facts *facts, finding_fn *found
 		judge_without_catalog(&j, facts->unread);
 	else
 		judge_machines(&j);
-	if (!facts->tended && !j.pool->root->removed)
+	if (!facts->tended && !own_is(j.pool->root, REMOVED))
 		emit(&j, FINDING(j.pool, RAFTBLK_CAUSE_NO_TEND),
 		     j.pool->is_client ? CONDITION_NO_CLIENT_TEND : CONDITION_NO_TEND,
 		     ADVICE_START_TEND);

@@ -3,6 +3,7 @@
 #ifndef RAFTBLK_TOOL_JUDGE_INTERNAL_H
 #define RAFTBLK_TOOL_JUDGE_INTERNAL_H
 
+#include "../module/observe.h"
 #include "judge.h"
 
 /* A run of judge_pool() */
@@ -32,7 +33,7 @@ void finding_from_group(struct finding *f, const struct nl_volume *group);
 /* A copy that has left its volume is no trouble, unless it still has the device. */
 static inline bool group_matters(const struct nl_volume *group)
 {
-	return !group->removed || !group->bare;
+	return !own_is(group, REMOVED) || !group->bare;
 }
 
 /* judge_service.c */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The finding about a pool's volume, from what the catalog and the root say of its copies. */
+#include "../module/observe.h"
 #include "choose.h"
 #include "judge_internal.h"
 #include "room.h"
@@ -334,7 +335,7 @@ static void judge_local(struct finding *f, const struct nl_volume *group)
 static void judge_ready(struct finding *f)
 {
 	const struct nl_volume *copy = pool_copy_up(f->pool, f->volume->uuid);
-	bool led_here = copy && copy->quorum && !copy->fault && !copy->removed;
+	bool led_here = copy && copy->quorum && own_is(copy, RUNNING);
 
 	if (!led_here && !has_majority(f))
 		judge_no_majority(f);

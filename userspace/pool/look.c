@@ -8,6 +8,7 @@
 #include "../disk/device.h"
 #include "../lib/clock.h"
 #include "../lib/random.h"
+#include "../module/observe.h"
 #include "../module/volume.h"
 #include "copy.h"
 #include "devices.h"
@@ -17,7 +18,6 @@
 
 #define LEADERLESS_MS	15000	/* an election is no news */
 #define ISOLATED_MS	5000
-#define UNFIT	(RAFTBLK_TROUBLE_DISK_HANGS | RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_LOST_LOG)
 
 /* ---- the root ---- */
 
@@ -90,16 +90,17 @@ struct nl_volume *pool_device_up(const struct pool *p, const u8 *uuid)
 	return find_up(p, uuid, false);
 }
 
-/* As the leader @vol judges it.  A member that has not answered this leader does not work yet. */
-static enum seen judge(struct nl_volume *vol, struct nl_member *m)
+/* A copy that is only behind is never replaced. */
+enum seen pool_judge_member(struct nl_volume *vol, struct nl_member *m)
 {
 	struct nl_member *old = m->replaces ? member_find(vol, m->replaces) : NULL;
-	bool works = !(m->troubles & UNFIT) && (m->self || (!m->has.away && m->has.lag));
-	bool behind = m->incomplete || (m->has.progress && m->progress == RAFTBLK_PROGRESS_BEHIND);
+	enum raftblk_copy_state state = observe_as_leader(vol, m);
+	bool failing = raftblk_copy_is(state, RAFTBLK_IS_FAILING);
+	bool behind = !raftblk_copy_is(state, RAFTBLK_IS_COUNTED);
 
 	if (m->flags & (RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW))
-		return !works ? SEEN_BAD : behind ? SEEN_BEHIND : SEEN_GOOD;
-	if (!works)
+		return failing ? SEEN_BAD : behind ? SEEN_BEHIND : SEEN_GOOD;
+	if (failing)
 		return SEEN_SILENT;
 	if (vol->features & RAFTBLK_FEATURE_DEVICES)
 		return SEEN_ARRIVING;
@@ -118,7 +119,7 @@ static void look_at_group(struct sight_copy *copy, struct nl_volume *vol)
 			copy->settled = false;
 		if (g->nr < ARRAY_SIZE(g->member))
 			g->member[g->nr++] = (struct sight_member){
-				m->id, m->machine, m->replaces, judge(vol, m)
+				m->id, m->machine, m->replaces, pool_judge_member(vol, m)
 			};
 	}
 }
@@ -126,9 +127,9 @@ static void look_at_group(struct sight_copy *copy, struct nl_volume *vol)
 /* @lv is NULL if LVM does not list it. */
 static void look_at_member(struct sight_copy *copy, struct nl_volume *vol, const struct lv *lv)
 {
-	/* A member that also runs elsewhere has stopped, but has not left. */
-	copy->state = vol->fault || vol->has.elsewhere ? COPY_STOPPED :
-		      vol->removed ? COPY_LEFT : COPY_UP;
+	/* A copy that has failed is freed only after its leader was asked, see chores.c. */
+	copy->state = own_is(vol, RUNNING) ? COPY_UP :
+		      own_is(vol, FREEABLE) && !own_is(vol, FAILED) ? COPY_LEFT : COPY_STOPPED;
 	copy->hands_over = member_hands_over(vol);
 	copy->alone = true;
 	list_for_each(m, vol->members)
@@ -170,7 +171,7 @@ static void look_at_copies(struct pool *p)
 
 	/* A copy that has stopped must not be started on an old figure of the thin pool's room. */
 	list_for_each(vol, p->up)
-		if (pool_has(p, vol) && vol->fault)
+		if (pool_has(p, vol) && observe_error(vol))
 			p->thin->read_at = 0;
 	/* Nor must a new copy be tagged on an old suspicion. */
 	if (p->thin->suspicion)

@@ -86,6 +86,9 @@ int pool_look(struct pool *p);
 /* In @p->up: the volume's copy on this machine, and the one that has its device; or NULL. */
 struct nl_volume *pool_copy_up(const struct pool *p, const u8 *uuid);
 struct nl_volume *pool_device_up(const struct pool *p, const u8 *uuid);
+
+/* What the leader @vol writes into the catalog about member @m */
+enum seen pool_judge_member(struct nl_volume *vol, struct nl_member *m);
 bool pool_has(const struct pool *p, struct nl_volume *vol);
 
 #endif /* RAFTBLK_TOOL_POOL_H */

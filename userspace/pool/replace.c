@@ -14,6 +14,7 @@
 #include "../lib/random.h"
 #include "../lib/signals.h"
 #include "../lib/text.h"
+#include "../module/observe.h"
 #include "../shard/lvm.h"
 #include "admin.h"
 #include "devices.h"
@@ -90,7 +91,7 @@ int pool_check_replacement(struct pool *p, u32 machine, confirm_fn *confirm)
 
 	if (ret)
 		return ret;
-	if (machine == p->self && p->root->fault)
+	if (machine == p->self && own_is(p->root, FAILED))
 		return fail(REFUSED(UNSUPPORTED), "run this command on another machine of the pool '%s'", p->name);
 	if (sight_hears(p->sight, machine))
 		return fail(REFUSED(IN_USE), "%s still answers. If its disk has failed, first run 'raftblk down "

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "../lib/clock.h"
+#include "../module/observe.h"
 #include "../view/status.h"
 #include "devices.h"
 #include "fence.h"
@@ -22,16 +23,16 @@ static bool may_ask_lvm(const struct pool *p)
 	u64 ms;
 
 	list_for_each(vol, p->up)
-		if (health_silent_disk(vol, &ms))
+		if (observe_silent_disk(vol, &ms))
 			return false;
-	return !geteuid() && !p->is_client && !p->root->fault;
+	return !geteuid() && !p->is_client && !observe_error(p->root);
 }
 
 static int read_catalog(struct pool *p)
 {
 	bool answers = p->root->quorum || (p->root->diskless && p->root->leader) ||
 		       p->root->far_leader;
-	int err = answers && !p->root->removed ? store_try_read(p) : -EHOSTUNREACH;
+	int err = answers && !own_is(p->root, REMOVED) ? store_try_read(p) : -EHOSTUNREACH;
 
 	return err == -EUCLEAN ? 0 : err;
 }

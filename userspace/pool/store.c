@@ -15,6 +15,7 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
+#include "../module/observe.h"
 #include "blocks.h"
 #include "store.h"
 
@@ -63,7 +64,7 @@ static int explain(const struct pool *p, int err)
 			    "there, so the list is not used or changed. Run 'raftblk rescue %s --catalog'%s",
 			    p->name, count_damaged(p), count_damaged(p) == 1 ? "" : "s", p->name,
 			    p->is_client ? " on the pool's leader" : "");
-	if (p->root->removed)
+	if (own_is(p->root, REMOVED))
 		return fail(REFUSED(NOT_MEMBER), "this machine was removed from the pool '%s'", p->name);
 	return fail(with_cause(code_of(-err), RAFTBLK_REFUSAL_UNREACHABLE),
 		    "%s: the list of its volumes cannot be reached (%s). That takes a "
@@ -91,8 +92,8 @@ static int look_again(struct pool *p)
 	int err = pool_look_at_root(p);
 	struct nl_volume *root = p->root;
 
-	p->sight->knows_who_left = !err && !p->is_client && !root->fault && root->openers &&
-				   root->config_index <= root->commit &&
+	p->sight->knows_who_left = !err && !p->is_client && own_is(root, RUNNING) &&
+				   root->openers && root->config_index <= root->commit &&
 				   root->applied >= root->owner_token && root->owner == p->self;
 	return err ?: root->shared ? -EMEDIUMTYPE : 0;
 }

@@ -10,6 +10,7 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
+#include "../module/observe.h"
 #include "blocks.h"
 #include "chores.h"
 #include "copy.h"
@@ -267,7 +268,7 @@ static int revise(struct pool *p, void *arg)
 /* Only a change of the catalog can be sure who has left, but this guess says when to try. */
 static bool has_news(struct pool *p)
 {
-	p->sight->knows_who_left = !p->is_client && !p->root->fault;
+	p->sight->knows_who_left = !p->is_client && own_is(p->root, RUNNING);
 	revise(p, NULL);
 	p->sight->knows_who_left = false;
 	return blocks_are_changed(p->blocks);

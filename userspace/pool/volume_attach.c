@@ -7,6 +7,7 @@
 #include "../cluster/member.h"
 #include "../disk/ticket.h"
 #include "../lib/error.h"
+#include "../module/observe.h"
 #include "../module/volume.h"
 #include "admin.h"
 #include "devices.h"
@@ -83,7 +84,7 @@ static int end_device(struct pool *p, const struct nl_borrowed *attached, enum d
 	int ret = vol ? down_device(p->nl, vol, mode) : EXIT_OK;
 
 	ret = ret ?: devices_remove(attached->name);
-	if (!ret && vol && !member_is_client(vol) && !vol->removed &&
+	if (!ret && vol && !member_is_client(vol) && !own_is(vol, REMOVED) &&
 	    member_up_copy(p->nl, vol->path, 0))
 		fputs("'raftblk tend' tries again to start this machine's copy.\n", stderr);
 	return ret;

@@ -10,6 +10,7 @@
 #include "../../kernel/uapi/raftblk_disk.h"
 #include "../disk/mounts.h"
 #include "../lib/clock.h"
+#include "../module/observe.h"
 #include "../module/volume.h"
 #include "daemon.h"
 
@@ -114,7 +115,7 @@ static const char *find_unable(struct nl_volume *vol, bool gone)
 		       "'raftblk set shared=no' changes that";
 	if ((vol->has.catchup && !leases) || vol->behind)
 		return "this member has not caught up; 'raftblk status' says more";
-	if (leases && !vol->fault && or_zero(self, troubles) & RAFTBLK_TROUBLE_DISK_HANGS)
+	if (leases && !own_is(vol, FAILED) && or_zero(self, troubles) & RAFTBLK_TROUBLE_DISK_HANGS)
 		return "this member's disk hangs; 'raftblk status' says more";
 	if (member_has_flag(self, RAFTBLK_MEMBER_WITNESS))
 		return "this member is a witness, which has no data";
@@ -194,9 +195,10 @@ static void look_at(struct daemon *d, unsigned int i, struct nl_volume *vol, str
 {
 	struct held *h = &d->held[i];
 	u64 leader = vol->leader, owner = vol->owner, self = vol->node_id;
-	bool taken = vol->fenced || or_zero(member_self(vol), fenced) || vol->has.elsewhere;
+	bool taken = vol->fenced || or_zero(member_self(vol), fenced) ||
+		     observe_own(vol) == RAFTBLK_COPY_SUPERSEDED;
 	bool leases = volume_has_leases(vol), keeps = has_token(h, vol);
-	bool stopped = vol->removed || (vol->fault && !(leases && vol->diskless));
+	bool stopped = own_is(vol, REMOVED) || (own_is(vol, FAILED) && !(leases && vol->diskless));
 	bool gone = !vol->has.name || taken || (stopped && !keeps);
 	const char *unable = find_unable(vol, gone);
 

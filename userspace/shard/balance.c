@@ -7,6 +7,7 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/terminal.h"
+#include "../module/observe.h"
 #include "../module/shard.h"
 #include "balance.h"
 #include "census.h"
@@ -23,7 +24,7 @@ static bool was_told(struct site *site, u32 shard)
 {
 	struct nl_volume *copy __put = NULL;
 
-	return !shard_copy(site->nl, site->root.name, shard, &copy) && copy->removed;
+	return !shard_copy(site->nl, site->root.name, shard, &copy) && own_is(copy, REMOVED);
 }
 
 /* What follows from a removal of which this machine's copy has heard */
@@ -47,7 +48,7 @@ static enum removal find_removal(struct mover *m, u32 shard)
 	u64 newest = 0;
 
 	if (!shard_leader(&m->now.shard[shard]) || shard_copy(m->site->nl, name, shard, &copy) ||
-	    !copy->removed)
+	    !own_is(copy, FREEABLE))
 		return REMOVAL_NONE;
 	list_for_each(member, copy->members) {
 		votes |= member->self && member->flags & (RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW);
@@ -95,7 +96,7 @@ static bool leader_tells(struct mover *m, u32 shard)
 	/* With a module of release 0.3 the tool asks by itself, so the copy would hear nothing. */
 	if (!m->site->nl->takes_changes || !shard_leader(&m->now.shard[shard]) ||
 	    shard_copy(m->site->nl, name, shard, &copy) ||
-	    copy->leader || copy->removed || copy->fault)
+	    copy->leader || !own_is(copy, RUNNING))
 		return false;
 	return !ask_members_of(m->site->nl, SHARD_GROUP(name, shard), &config) &&
 	       raftblk_config_has_outlived(&config, copy->node_id);

@@ -13,6 +13,7 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/signals.h"
+#include "../module/observe.h"
 #include "call.h"
 
 #define LOOK_MS		200
@@ -167,7 +168,7 @@ static enum answer hear(struct heard *h, struct nl_volume *vol, u32 machine)
 			continue;
 		h->answer[i] = ANSWER_WORKS;
 		/* Without a majority, this machine would not hear that the work has ended. */
-		if (vol->quorum && !vol->fault)
+		if (vol->quorum && own_is(vol, RUNNING))
 			h->stirred = now_ms();
 	}
 	for (enum answer answer = ANSWER_DONE; answer < ANSWER_KINDS; answer++)
@@ -312,7 +313,7 @@ static bool show(struct nl *nl, const struct call *call, enum answer answer, pid
 	for (*keeper = 0;; usleep(LOOK_MS * 1000)) {
 		struct nl_volume *vol __put = NULL;
 
-		if (nl_get(nl, call->volume, &vol) || vol->removed || vol->fault ||
+		if (nl_get(nl, call->volume, &vol) || !own_is(vol, RUNNING) ||
 		    !list_find(vol->locks, token, call->token))
 			return false;
 		answer_name(call, vol->node_id, answer, k.name);

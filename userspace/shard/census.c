@@ -6,6 +6,7 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
+#include "../module/observe.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
 #include "census.h"
@@ -37,7 +38,7 @@ static bool is_down_here(struct nl *nl, struct nl_volume *root, u32 shard, struc
 	if (h->machine != root->node_id)
 		return false;
 	err = shard_copy(nl, root->name, shard, &copy);
-	return err ? err == -ENODEV : copy->node_id != h->id || copy->fault;
+	return err ? err == -ENODEV : copy->node_id != h->id || own_is(copy, LOST);
 }
 
 static int take_holders(struct nl *nl, struct nl_volume *root, u32 shard, struct placement *p)

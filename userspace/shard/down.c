@@ -27,6 +27,7 @@
 #include "../lib/error.h"
 #include "../lib/file.h"
 #include "../module/command.h"
+#include "../module/observe.h"
 #include "../module/volume.h"
 #include "../service/holders.h"
 #include "../service/service.h"
@@ -143,7 +144,7 @@ static u64 find_needy(struct leave *l)
 	struct nl_volume *vol __put = volume_or_empty(l->nl, l->group);
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = vol->node_id };
 	u64 writer = member_writer(vol, c.to);
-	u64 owner = vol->quorum && !vol->fault ? writer ?: member_holder(vol, c.to) : 0;
+	u64 owner = vol->quorum && own_is(vol, RUNNING) ? writer ?: member_holder(vol, c.to) : 0;
 	int err = owner && !raftblk_is_client(c.to) ?
 		  ask_change(l->nl, l->group, &c) : 0;
 

@@ -5,6 +5,7 @@
 #include "../disk/format.h"
 #include "../disk/home.h"
 #include "../lib/error.h"
+#include "../module/observe.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
 #include "census.h"
@@ -120,7 +121,7 @@ static bool copy_is_needed(struct nl *nl, struct nl_volume *vol, u32 shard, stru
 	struct placement p;
 	int err;
 
-	if (!copy->quorum || copy->fault || copy->removed)
+	if (!copy->quorum || !own_is(copy, RUNNING))
 		return false;
 	err = ask_change(nl, SHARD_GROUP(name, shard), &c);
 	if (!err || err == -EHOSTDOWN)

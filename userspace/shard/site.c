@@ -15,6 +15,7 @@
 #include "../lib/systemd.h"
 #include "../lib/text.h"
 #include "../module/command.h"
+#include "../module/observe.h"
 #include "../module/shard.h"
 #include "site.h"
 
@@ -45,9 +46,9 @@ int site_open(struct site *site, struct nl *nl, struct nl_volume *vol, bool lock
 	if (vol->has.client_name)
 		return fail(REFUSED(UNSUPPORTED), "this machine is a client of %s, and has no copies; run this command "
 			    "on a member", name);
-	if (vol->removed || vol->fault)
+	if (!own_is(vol, RUNNING))
 		return fail(EXIT_ERROR, "%s: this member %s; 'raftblk status' says what to do", name,
-			    vol->removed ? "was removed from the volume" : "has stopped");
+			    own_is(vol, REMOVED) ? "was removed from the volume" : "has stopped");
 	if (!home_describe(path, &root))
 		return fail(geteuid() ? EXIT_PERM : EXIT_ERROR, "%s cannot be read; %s", path,
 			    geteuid() ? "run this as root" : "check the disk, dmesg may say more");

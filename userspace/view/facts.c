@@ -4,18 +4,6 @@
 #include "../module/volume.h"
 #include "facts.h"
 
-/* A module of release 0.1 names no troubles, but other fields show some of them. */
-u32 facts_troubles(struct nl_member *m)
-{
-	u32 troubles = m->troubles;
-
-	if (m->progress == RAFTBLK_PROGRESS_BEHIND)
-		troubles |= RAFTBLK_TROUBLE_BEHIND;
-	if (m->lag_time > RAFTBLK_LATE_TIMES * ELECTION_MS)
-		troubles |= RAFTBLK_TROUBLE_LATE;
-	return troubles;
-}
-
 u32 facts_bit(struct nl_volume *vol, u64 id)
 {
 	u32 bit = 1;
@@ -28,19 +16,11 @@ u32 facts_bit(struct nl_volume *vol, u64 id)
 	return 0;
 }
 
-static void member_read(struct nl_volume *vol, struct nl_member *m, struct raftblk_member_facts *f)
+static void member_read(struct nl_volume *vol, struct nl_member *m, struct raftblk_copy_facts *f)
 {
-	f->flags = m->flags;
-	f->self = m->self;
-	f->away = m->has.away;
-	f->incomplete = m->self ? vol->has.catchup : m->incomplete;
-	f->troubles = facts_troubles(m);
+	*f = observe_member(vol, m);
 	list_for_each(id, m->unheard_ids)
 		f->unheard |= facts_bit(vol, id->value);
-	if (m->self && vol->behind)
-		f->troubles |= RAFTBLK_TROUBLE_BEHIND;
-	if (m->self && vol->proof)
-		f->troubles |= RAFTBLK_TROUBLE_LOST_LOG;
 }
 
 /* Is the owner another machine that may run the service?  A client would have given a notice. */
@@ -75,12 +55,9 @@ void facts_read(struct nl_volume *vol, struct raftblk_facts *f)
 {
 	*f = (struct raftblk_facts){
 		.election_ms = ELECTION_MS,
-		.fault = vol->fault,
-		.removed = vol->removed,
-		.superseded = vol->has.elsewhere,
+		.own = observe_own(vol),
 		.fenced = vol->fenced || or_zero(member_self(vol), fenced) ||
 			  or_zero(list_find(vol->clients, id, vol->node_id), fenced),
-		.disk_hangs = max(vol->disk_silent, vol->log_silent) > DISK_SILENT_MS,
 		.quorum = vol->quorum,
 		.far_leader = vol->quorum ? 0 : vol->far_leader,
 		.waits_for_data = vol->waits_for_data,
@@ -114,8 +91,7 @@ static void shard_read(struct nl_volume *vol, struct nl_group *group, struct raf
 	f->copies = vol->copies;
 	f->up = group->has.electing;
 	f->electing_ms = group->electing;
-	f->copy_works = group->has.copy && !group->copy.fault && !group->copy.removed &&
-			!group->copy.has.elsewhere && group->copy.disk_silent <= DISK_SILENT_MS;
+	f->copy_works = group->has.copy && !shard_is(&group->copy, LOST);
 	holders_read(vol, group->holders, f);
 }
 

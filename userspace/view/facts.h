@@ -5,10 +5,9 @@
 
 #include "../../kernel/core/raft/raft.h"
 #include "../../kernel/core/verdict/volume.h"
-#include "../module/spec_gen.h"
+#include "../module/observe.h"
 
 #define ELECTION_MS	(RAFT_ELECTION_NS / RAFTBLK_NSEC_PER_MSEC)
-#define DISK_SILENT_MS	5000	/* a disk may be busy for some seconds */
 
 /* Member i of @f is element i of "members". */
 void facts_read(struct nl_volume *vol, struct raftblk_facts *f);
@@ -22,8 +21,5 @@ bool facts_away(struct nl_volume *vol, struct nl_member *member);
 
 /* The set with the member that has this node id; or an empty one. */
 u32 facts_bit(struct nl_volume *vol, u64 id);
-
-/* What is wrong with a member that answers: enum raftblk_trouble. */
-u32 facts_troubles(struct nl_member *member);
 
 #endif /* RAFTBLK_TOOL_FACTS_H */

@@ -48,8 +48,6 @@ bool health_needs_copy(struct nl_volume *vol, u64 id, char why[HEALTH_TEXT]);
 
 /* Which disk of this member has returned the error in "fault"? */
 const char *health_failed_disk(struct nl_volume *vol);
-/* Which one has not answered for too long, and for how long in ms?  NULL if they answer. */
-const char *health_silent_disk(struct nl_volume *vol, u64 *ms);
 
 /* Each grade as in JSON ("catching-up"), for people ("CATCHING UP"), and as the exit code. */
 extern const struct health_state {

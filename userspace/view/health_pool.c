@@ -77,12 +77,12 @@ static void tell_copy_fault(const struct view *v, struct health *h)
 			add(h->next, "the pool frees it by itself; ");
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_SUPERSEDED) {
 		add(h->next, "a copy of this machine's disk runs elsewhere; ");
-	} else if (v->vol->fault == RAFTBLK_FAULT_SUSPECT) {
+	} else if (observe_error(v->vol) == RAFTBLK_FAULT_SUSPECT) {
 		add(h->next, list_count(v->vol->members) > 1 ? "the pool builds this copy again from the "
 		    "others, once the thin pool works; " :
 		    "this is the only copy; once the thin pool works, 'raftblk rescue %s/%s --force' takes it "
 		    "as it is; ", pool, v->vol->name);
-	} else if (v->vol->fault == -ENOSPC) {
+	} else if (observe_error(v->vol) == -ENOSPC) {
 		add(h->next, "enlarge the thin pool or make room in it, and this copy starts by itself; ");
 	} else {
 		add(h->next, "check the disk and the thin pool; the pool starts this copy again, or "

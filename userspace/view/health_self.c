@@ -17,14 +17,6 @@ const char *health_failed_disk(struct nl_volume *vol)
 	return vol->log_failed ? vol->log_path : vol->path;
 }
 
-const char *health_silent_disk(struct nl_volume *vol, u64 *ms)
-{
-	bool log = vol->log_silent > vol->disk_silent;
-
-	*ms = log ? vol->log_silent : vol->disk_silent;
-	return *ms <= DISK_SILENT_MS ? NULL : log ? vol->log_path : vol->path;
-}
-
 /* The disk may have the only copy of some writes. */
 static void judge_inconsistent(struct nl_volume *vol, bool alone, struct health *h)
 {
@@ -98,10 +90,10 @@ void health_judge_self(struct nl_volume *vol, struct health *h)
 {
 	const char *name = vol->name, *path = vol->path;
 	u64 owner = vol->owner, silent;
-	const char *hangs = health_silent_disk(vol, &silent);
+	const char *hangs = observe_silent_disk(vol, &silent);
 
 	if (h->verdict.cause == RAFTBLK_CAUSE_FAILED) {
-		judge_fault(vol, vol->fault, h);
+		judge_fault(vol, observe_error(vol), h);
 	} else if (h->verdict.cause == RAFTBLK_CAUSE_REMOVED) {
 		add(h->why, "this machine was removed from the volume");
 		add(h->next, "if nobody needs the data on its disk, run 'raftblk down %s' and 'raftblk wipe "

@@ -74,7 +74,8 @@ static bool has_old_copy(const struct shards *s, const struct raftblk_group_verd
 		listed |= h->id == group->copy.node_id;
 		older |= h->id > group->copy.node_id;
 	}
-	return group->copy.removed || (g->leader && !group->copy.fault && older && !listed);
+	return shard_is(&group->copy, REMOVED) ||
+	       (g->leader && !shard_is(&group->copy, FAILED) && older && !listed);
 }
 
 /* ---- what is wrong ---- */
@@ -97,11 +98,12 @@ static u64 add_local(const struct shards *s, u64 failed, char *text, char *next)
 	struct nl_copy *first = local_copy(s, &s->group[__builtin_ctzll(failed)]);
 	const char *name = s->v->name;
 	bool old = has_old_copy(s, &s->group[__builtin_ctzll(failed)]);
-	s64 fault = or_zero(first, fault);
+	s64 fault = first ? observe_shard_error(first) : 0;
 	u64 same = 0;
 
 	for_each_group(g, s)
-		if (!local_copy(s, g) == !first && or_zero(local_copy(s, g), fault) == fault &&
+		if (!local_copy(s, g) == !first &&
+		    observe_shard_error(&whole_group(s->v->vol, g->shard)->copy) == fault &&
 		    has_old_copy(s, g) == old)
 			same |= failed & shard_bit(g->shard);
 	add(more(text, ", "), "this machine's copy of %s ", SHARDS_TEXT(same));

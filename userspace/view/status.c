@@ -17,6 +17,7 @@
 #include "../lib/terminal.h"
 #include "../lib/text.h"
 #include "../module/features.h"
+#include "../module/observe.h"
 #include "../module/volume.h"
 #include "../service/fstab.h"
 #include "../service/service.h"
@@ -202,22 +203,23 @@ static void show_behind(struct nl_volume *vol)
 static void show_hints(struct nl_volume *vol)
 {
 	u64 silent;
-	const char *hangs = health_silent_disk(vol, &silent);
+	const char *hangs = observe_silent_disk(vol, &silent);
+	bool superseded = observe_own(vol) == RAFTBLK_COPY_SUPERSEDED;
 
 	/* The pool deals with its copies, and the first line says so. */
-	if (vol->has.pool && (vol->removed || vol->has.elsewhere))
+	if (vol->has.pool && (own_is(vol, REMOVED) || superseded))
 		return;
-	if (vol->fault == -ENOSPC && !vol->has.pool)
+	if (observe_error(vol) == -ENOSPC && !superseded && !vol->has.pool)
 		hint("This member has stopped, because %s has too little space. Enlarge this device or, if "
 		     "it is a thin volume, its pool. Then run 'raftblk down %s' and 'raftblk up %s'.",
 		     health_failed_disk(vol), vol->name, vol->name);
-	if (vol->removed) {
+	if (own_is(vol, REMOVED)) {
 		hint("This member was removed from the volume. "
 		     "If nobody needs the data on its disk, run 'raftblk down %s' and 'raftblk wipe %s'.",
 		     vol->name, vol->path);
 		return;
 	}
-	if (vol->has.elsewhere) {
+	if (superseded) {
 		show_elsewhere(vol);
 		return;
 	}
@@ -333,7 +335,7 @@ static void show_writers(struct nl_volume *vol)
 	for (size_t i = 0; i < nr; i++)
 		printf("%s%s", !i ? " on " : i + 1 < nr ? ", " : " and ", USER_TEXT(vol, id[i]));
 	/* It does not know what the others do. */
-	if (!nr && vol->shared && (vol->fault || member_is_client(vol)))
+	if (!nr && vol->shared && (own_is(vol, FAILED) || member_is_client(vol)))
 		printf(" here");
 }
 

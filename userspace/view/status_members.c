@@ -27,13 +27,15 @@ static const char *holder_state(struct nl_volume *vol, struct nl_member *m)
 
 static const char *member_state(struct nl_volume *vol, struct nl_member *m)
 {
+	u32 troubles = observe_member(vol, m).troubles;
+
 	if (member_is_client(vol))
 		return holder_state(vol, m);
-	if (m->self && vol->fault)
+	if (m->self && own_is(vol, FAILED))
 		return vol->diskless ? "this machine, without a disk" : "stopped";
-	if (m->self && vol->removed)
+	if (m->self && own_is(vol, REMOVED))
 		return "removed";
-	if (m->self && vol->has.elsewhere)
+	if (m->self && observe_own(vol) == RAFTBLK_COPY_SUPERSEDED)
 		return "runs elsewhere";
 	if (m->self)
 		return vol->has.catchup ? "this machine, catching up" : "this machine";
@@ -41,9 +43,9 @@ static const char *member_state(struct nl_volume *vol, struct nl_member *m)
 		return "another version";
 	if (m->has.away)
 		return "does not answer";
-	if (facts_troubles(m) & RAFTBLK_TROUBLE_DISK_HANGS)
+	if (troubles & RAFTBLK_TROUBLE_DISK_HANGS)
 		return "disk does not answer";
-	if (facts_troubles(m) & (RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_DEAF))
+	if (troubles & (RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_DEAF))
 		return "stores nothing";
 	if (m->connected_control && m->connected_data)
 		return m->incomplete ? "catching up" : "connected";
@@ -51,7 +53,7 @@ static const char *member_state(struct nl_volume *vol, struct nl_member *m)
 }
 
 /* Show entries, bytes and seconds, as far as they are known. */
-static void add_behind(struct table *t, struct nl_member *m)
+static void add_behind(struct table *t, struct nl_volume *vol, struct nl_member *m)
 {
 	u64 ms = m->lag_time;
 
@@ -64,7 +66,7 @@ static void add_behind(struct table *t, struct nl_member *m)
 		table_add(t, LAST, m->has.lag ? "up to date" : "-");
 		return;
 	}
-	if (facts_troubles(m) & RAFTBLK_TROUBLE_BEHIND)
+	if (observe_member(vol, m).troubles & RAFTBLK_TROUBLE_BEHIND)
 		table_add(t, LAST, "more than the log has");
 	else
 		table_add(t, LAST, "%" PRIu64 " entries", m->lag);
@@ -115,7 +117,7 @@ static void member_row(struct table *t, struct nl_volume *vol, struct nl_member 
 	if (vol->groups)
 		table_add(t, LAST, "%" PRIu64, m->copies);
 	else
-		add_behind(t, m);
+		add_behind(t, vol, m);
 }
 
 void status_show_members(struct nl_volume *vol)

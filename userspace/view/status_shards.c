@@ -88,8 +88,8 @@ static void shard_row(struct table *t, struct nl_volume *vol, const struct raftb
 		table_add(t, COPIES, "%s%u on removed machines", separator, g->strays);
 	else if (!g->holders)
 		table_add(t, COPIES, "not known");
-	table_add(t, HERE, "%s%s", group->has.copy ? copy->path : "-", copy->removed ?
-		  " (removed)" : copy->fault ? " (stopped)" : "");
+	table_add(t, HERE, "%s%s", group->has.copy ? copy->path : "-", shard_is(copy, REMOVED) ?
+		  " (removed)" : shard_is(copy, FAILED) ? " (stopped)" : "");
 }
 
 static void root_row(struct table *t, struct nl_volume *vol, enum raftblk_grade grade)

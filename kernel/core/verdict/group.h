@@ -25,7 +25,7 @@ struct raftblk_holder_facts {
  * struct raftblk_group_facts - what this machine has heard of a group
  * @shard, @copies: its number, and how many copies it should have; both are 0 for a root
  * @up: this machine uses the group
- * @copy_works: this machine has a copy that has not stopped
+ * @copy_works: this machine has a copy that is not RAFTBLK_IS_LOST
  * @electing_ms: for how long no leader has answered
  */
 struct raftblk_group_facts {

@@ -6,8 +6,6 @@
 /* With one of these troubles, a member answers but confirms no write. */
 #define STALLS		(RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_DISK_HANGS | \
 			 RAFTBLK_TROUBLE_DEAF)
-/* With one of these, it lacks so much that the volume would wait for it after a failure. */
-#define LAGS		(RAFTBLK_TROUBLE_LATE | RAFTBLK_TROUBLE_PAST_WITNESS)
 
 /* ---- sets of members ---- */
 
@@ -55,26 +53,24 @@ u32 raftblk_facts_troubled(const struct raftblk_facts *f, u32 troubles)
 	return set;
 }
 
-u32 raftblk_facts_complete(const struct raftblk_facts *f)
+static u32 those_that_are(const struct raftblk_facts *f, enum raftblk_copy_question question)
 {
 	u32 i, set = 0;
 
 	for (i = 0; i < f->nr; i++)
-		if (!f->member[i].away && !f->member[i].incomplete)
+		if (raftblk_copy_is(raftblk_copy_state(&f->member[i]), question))
 			set |= 1U << i;
-	return set & ~raftblk_facts_troubled(f, RAFTBLK_TROUBLE_BEHIND);
+	return set;
 }
 
-/* A learner may be far away on purpose, and no majority waits for it. */
-static u32 lagging(const struct raftblk_facts *f)
+u32 raftblk_facts_complete(const struct raftblk_facts *f)
 {
-	return raftblk_facts_troubled(f, LAGS) & raftblk_facts_flagged(f, VOTER);
+	return those_that_are(f, RAFTBLK_IS_COMPLETE);
 }
 
 u32 raftblk_facts_fit(const struct raftblk_facts *f)
 {
-	return raftblk_facts_complete(f) & ~lagging(f) &
-	       ~raftblk_facts_troubled(f, STALLS | RAFTBLK_TROUBLE_LOST_LOG);
+	return those_that_are(f, RAFTBLK_IS_COUNTED);
 }
 
 u32 raftblk_facts_unheard(const struct raftblk_facts *f, u32 i)
@@ -169,15 +165,15 @@ static bool is_majority(const struct raftblk_facts *f, u32 set)
 
 static enum raftblk_cause cause_here(const struct raftblk_facts *f)
 {
-	if (f->fault)
+	if (raftblk_copy_is(f->own, RAFTBLK_IS_FAILED))
 		return RAFTBLK_CAUSE_FAILED;
-	if (f->removed)
+	if (raftblk_copy_is(f->own, RAFTBLK_IS_REMOVED))
 		return RAFTBLK_CAUSE_REMOVED;
-	if (f->superseded)
+	if (f->own == RAFTBLK_COPY_SUPERSEDED)
 		return RAFTBLK_CAUSE_SUPERSEDED;
 	if (f->fenced)
 		return RAFTBLK_CAUSE_FENCED;
-	return f->disk_hangs ? RAFTBLK_CAUSE_DISK_HANGS : RAFTBLK_CAUSE_NONE;
+	return f->own == RAFTBLK_COPY_DISK_SILENT ? RAFTBLK_CAUSE_DISK_HANGS : RAFTBLK_CAUSE_NONE;
 }
 
 /* Members that are catching up elect nobody, and a witness has nothing for them. */

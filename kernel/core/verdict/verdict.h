@@ -11,9 +11,7 @@
 #ifndef RAFTBLK_VERDICT_H
 #define RAFTBLK_VERDICT_H
 
-#include "../../uapi/raftblk.h"
-#include "../../uapi/raftblk_disk.h"
-#include "../base/port.h"
+#include "copy.h"
 
 /* Times, in election times */
 #define RAFTBLK_STALL_TIMES	5	/* nothing is done for this long: that is a stall */
@@ -25,27 +23,10 @@
 #define RAFTBLK_RESTLESS	4
 
 /**
- * struct raftblk_member_facts - what is known of a member
- * @flags: RAFTBLK_MEMBER_*
- * @self: it is the member that knows these facts
- * @away: it does not answer
- * @incomplete: it is catching up
- * @troubles: enum raftblk_trouble
- * @unheard: bit i: it hears nothing from member i
- */
-struct raftblk_member_facts {
-	u32 flags;
-	bool self;
-	bool away;
-	bool incomplete;
-	u32 troubles;
-	u32 unheard;
-};
-
-/**
  * struct raftblk_facts - a volume, as one member knows it
  * @election_ms: the election time
- * @fault, @removed, @superseded, @fenced, @disk_hangs: what is wrong with this member
+ * @own: the state of this member, by the facts that only its machine knows
+ * @fenced: programs on this machine get errors
  * @quorum: there is a leader, and a majority answers it
  * @far_leader: without @quorum: the leader that another voter hears, or 0.  I/O goes around the cut
  * @waits_for_data: see raft_waits_for_data()
@@ -57,7 +38,8 @@ struct raftblk_member_facts {
  */
 struct raftblk_facts {
 	u32 election_ms;
-	bool fault, removed, superseded, fenced, disk_hangs;
+	enum raftblk_copy_state own;
+	bool fenced;
 	bool quorum;
 	u32 far_leader;
 	bool waits_for_data;
@@ -67,7 +49,7 @@ struct raftblk_facts {
 	bool differ;
 	bool no_service;
 	u32 nr;
-	struct raftblk_member_facts member[RAFTBLK_MAX_MEMBERS];
+	struct raftblk_copy_facts member[RAFTBLK_MAX_MEMBERS];
 };
 
 /* In the order of urgency.  The man page explains them. */
@@ -156,7 +138,7 @@ u32 raftblk_facts_troubled(const struct raftblk_facts *f, u32 troubles);
 /* Those that answer, and need not copy blocks from others. */
 u32 raftblk_facts_complete(const struct raftblk_facts *f);
 
-/* Those that are complete, store what they get, and could take over. */
+/* Those that count: they are complete, store what they get, and could take over. */
 u32 raftblk_facts_fit(const struct raftblk_facts *f);
 
 /* If member @i is a voter that answers: the other such voters that it does not hear. */

@@ -59,7 +59,8 @@ static void judge_client(const struct raftblk_facts *f, const struct raftblk_gro
 			 struct raftblk_volume_verdict *v)
 {
 	struct raftblk_group_verdict *g = &v->group[0];
-	enum raftblk_cause own = f->removed ? RAFTBLK_CAUSE_REMOVED :
+	bool removed = raftblk_copy_is(f->own, RAFTBLK_IS_REMOVED);
+	enum raftblk_cause own = removed ? RAFTBLK_CAUSE_REMOVED :
 				 f->fenced ? RAFTBLK_CAUSE_FENCED :
 				 f->no_service ? RAFTBLK_CAUSE_NO_SERVICE : RAFTBLK_CAUSE_NONE;
 

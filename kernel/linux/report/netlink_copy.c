@@ -98,7 +98,7 @@ static int put_offer(struct sk_buff *skb, const struct raftblk_replica *rep, u32
 }
 
 static int put_troubles(struct sk_buff *skb, const struct raftblk_config *config,
-			const struct raftblk_member_facts *m)
+			const struct raftblk_copy_facts *m)
 {
 	int err = nla_put_u32(skb, RAFTBLK_A_MEMBER_TROUBLES, m->troubles);
 	u32 i;
@@ -312,8 +312,9 @@ static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep,
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_WAITS_FOR_DATA, facts->waits_for_data) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_DISKLESS, raftblk_move_is_due(&rep->ini) ||
 			  (rep->diskless && !rep->ini.removed)) ?:
-	       nla_put_u8(skb, RAFTBLK_A_VOLUME_REMOVED, facts->removed) ?:
-	       nla_put_s32(skb, RAFTBLK_A_VOLUME_FAULT, facts->fault ? rep->fault : 0) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_REMOVED,
+			  raftblk_copy_is(facts->own, RAFTBLK_IS_REMOVED)) ?:
+	       nla_put_s32(skb, RAFTBLK_A_VOLUME_FAULT, rep->fault) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_KEYS_CHANGING, raftblk_replica_keys_change(rep));
 }
 

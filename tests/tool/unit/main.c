@@ -108,6 +108,7 @@ int main(int argc, char **argv)
 	test_backup_rules();
 	test_placement();
 	test_plan();
+	test_copy();
 	test_report();
 	test_version();
 	test_first_module();

@@ -80,6 +80,9 @@ void test_plan(void);
 void test_report(void);
 int show_pool(const char *how);
 
+/* copy.c */
+void test_copy(void);
+
 /* show.c */
 int show_mount(const char *path);
 int show_mounts(const char *path);

@@ -112,6 +112,8 @@ void raftblk_troubles_told(struct raftblk_replica *rep, struct raftblk_member_he
 			   u32 troubles);
 bool raftblk_trouble_unheard(struct raftblk_replica *rep, struct raftblk_member_health *h,
 			     bool led);
+void raftblk_member_facts(const struct raftblk_replica *rep, const struct raftblk_member_health *h,
+			  struct raftblk_copy_facts *m);
 bool raftblk_trouble_elected(const struct raftblk_replica *rep);
 void raftblk_trouble_leader_lost(struct raftblk_replica *rep);
 

@@ -204,8 +204,8 @@ u64 raftblk_replica_waiting_ms(const struct raftblk_replica *rep)
 	return div64_u64(rep->health.looked_at - waits_since(rep), RAFTBLK_NSEC_PER_MSEC);
 }
 
-static void member_facts(const struct raftblk_replica *rep, const struct raftblk_member_health *h,
-			 struct raftblk_member_facts *m)
+void raftblk_member_facts(const struct raftblk_replica *rep, const struct raftblk_member_health *h,
+			  struct raftblk_copy_facts *m)
 {
 	const struct raft *r = &rep->raft;
 	u64 late_ms = div64_u64(RAFTBLK_LATE_TIMES * r->params.election_ns, RAFTBLK_NSEC_PER_MSEC);
@@ -247,16 +247,17 @@ static u32 far_leader(const struct raftblk_replica *rep)
 void raftblk_replica_facts(const struct raftblk_replica *rep, u64 now, struct raftblk_facts *f)
 {
 	const struct raft *r = &rep->raft;
+	struct raftblk_copy_facts own = {
+		.fault = rep->fault, .removed = r->removed, .superseded = r->recall.superseded,
+		.disk_silent = r->stuck.disk,
+	};
 	u64 electing_since = rep->health.majority_at;
 	u32 i;
 
 	memset(f, 0, sizeof(*f));
 	f->election_ms = div64_u64(r->params.election_ns, RAFTBLK_NSEC_PER_MSEC);
-	f->fault = rep->fault;
-	f->removed = r->removed && !r->recall.superseded;
-	f->superseded = r->recall.superseded;
+	f->own = raftblk_copy_state(&own);
 	f->fenced = rep->ini.owner.fenced;
-	f->disk_hangs = r->stuck.disk;
 	f->quorum = raft_has_majority(r, now);
 	f->far_leader = f->quorum ? 0 : far_leader(rep);
 	f->waits_for_data = raft_waits_for_data(r, now);
@@ -271,7 +272,7 @@ void raftblk_replica_facts(const struct raftblk_replica *rep, u64 now, struct ra
 
 		f->member[i].flags = r->config.member[i].flags;
 		if (h)
-			member_facts(rep, h, &f->member[i]);
+			raftblk_member_facts(rep, h, &f->member[i]);
 		if (h && !h->away)
 			electing_since = max(electing_since, h->since);
 	}

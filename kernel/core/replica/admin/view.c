@@ -3,26 +3,40 @@
 #include "../../base/crc.h"
 #include "admin.h"
 
-/* A copy with one of these is not to be counted on. */
-#define UNFIT	(RAFTBLK_TROUBLE_DISK_HANGS | RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_LOST_LOG)
+/* As the leader judges it.  A member that has not answered this leader does not work yet. */
+static enum raftblk_copy_state member_state(const struct raftblk_replica *rep,
+					    const struct raftblk_member *m)
+{
+	const struct raftblk_member_health *h = raftblk_health_find(rep, m->id);
+	int slot = raftblk_config_find(&rep->raft.config, m->id);
+	struct raftblk_copy_facts f = { .flags = m->flags };
 
+	if (!h || slot < 0)
+		return RAFTBLK_COPY_AWAY;
+	raftblk_member_facts(rep, h, &f);
+	f.away |= !f.self && !rep->raft.peer[slot].lease_at;
+	if (rep->raft.peer[slot].progress == RAFT_BEHIND)
+		f.troubles |= RAFTBLK_TROUBLE_BEHIND;
+	return raftblk_copy_state(&f);
+}
+
+/*
+ * A client calls a copy with neither bit degraded, as members call a deaf one.  But 'balance'
+ * replaces a shard's copy with neither bit, so there a deaf one is behind.
+ */
 static void put_health(const struct raftblk_replica *rep, const struct raftblk_config *config,
 		       struct raftblk_disk_view *v)
 {
-	const struct raftblk_member_health *h;
 	u32 i, good = 0, behind = 0;
-	int slot;
 
 	for (i = 0; i < config->nr; i++) {
-		h = raftblk_health_find(rep, config->member[i].id);
-		slot = raftblk_config_find(&rep->raft.config, config->member[i].id);
-		if (!h || slot < 0 || h->away ||
-		    (h->id != rep->raft.id && !rep->raft.peer[slot].lease_at))
-			continue;
-		if (h->incomplete || rep->raft.peer[slot].progress == RAFT_BEHIND)
-			behind |= 1U << i;
-		else if (!((h->seen | h->said) & UNFIT))
+		enum raftblk_copy_state state = member_state(rep, &config->member[i]);
+
+		if (raftblk_copy_is(state, RAFTBLK_IS_COUNTED))
 			good |= 1U << i;
+		else if (!raftblk_copy_is(state, RAFTBLK_IS_LOST) &&
+			 (state != RAFTBLK_COPY_DEAF || rep->super.shard))
+			behind |= 1U << i;
 	}
 	v->leader = cpu_to_le32(rep->raft.id);
 	v->good = cpu_to_le16(good);
