@@ -15,6 +15,7 @@ RELEASES = (
     Released('af46e466', '0.1', 1),
     Released('aa9ce58d', '0.2', 2),
     Released('81531be7', '0.3', 3),
+    Released('e34242eb', '0.4', 4),
 )
 FIRST, LAST = RELEASES[0], RELEASES[-1]
 

@@ -17,12 +17,13 @@ class Chain:
     def __init__(self, volume, files=b''):
         self.volume, self.files = volume, files
 
-    def back_up(self, node):
+    def back_up(self, node, *options, snapshot=None):
         """Return the name of the new file, and whether it has only changes."""
+        source = f'{self.volume}@{snapshot}' if snapshot else self.volume
         node.run(f'mkdir -p {FOLDER}')
         if self.files:
             node.run(f'tar -xC {FOLDER}', input=self.files, timeout=120)
-        said = node.raftblk('backup', self.volume, FOLDER, timeout=300)
+        said = node.raftblk('backup', source, FOLDER, *options, timeout=300)
         node.lab.say(f'{node.name}: {(said.err + said.out).strip()}')
         name = node.run(f'ls {FOLDER}/*.qcow2').out.split()[-1]
         self.files = node.run(f'tar -cC {FOLDER} . && rm -r {FOLDER}', timeout=120).raw

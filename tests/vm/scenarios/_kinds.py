@@ -409,6 +409,9 @@ class Pool(Kind):
         last = self.lab.node(1).status('db')['commit']
         self.lab.wait(lambda: node.status(f'{POOL}/db')['durable'] >= last, 60, 'the last writes')
 
+    def make_more(self, chain, about):
+        """What a later release adds, once the snapshot is there."""
+
     def make(self):
         n1, n2, _ = self.lab
         _pool.form(self.lab, disks=[self.device(n1)])
@@ -431,6 +434,7 @@ class Pool(Kind):
         twin.write(n2, 100, 50)
         db.write(n1, 120, 200)
         self.await_ok()
+        self.make_more(chain, about)
         about.update(db=db.about(), twin=twin.about(), listing=self.listing(),
                      interface=sorted(self.interface()),
                      attached={name: self.lab.node(number).run(f'cat {self.file_of(name)}').out
@@ -447,8 +451,11 @@ class Pool(Kind):
         for name, number in self.VOLUMES.items():
             self.lab.node(number).run(f'mkdir -p /etc/raftblk; cat >{self.file_of(name)}',
                                       input=about['attached'][name])
-        each(self.members, _pool.up)
+        self.bring_up(about)
         self.await_ok()
+
+    def bring_up(self, about):
+        each(self.members, _pool.up)
 
     def has_all(self, about):
         expect('the catalog', self.listing(), about['listing'])
@@ -463,7 +470,8 @@ class Pool(Kind):
         n1.raftblk('upgrade', POOL, timeout=300)
         self.has_all(about)
         chain = Chain(f'{POOL}/db', self.files)
-        newest, _ = chain.back_up(n2)
+        newest, has_changes = chain.back_up(n2)
+        expect(f'{newest} continues the chain', has_changes)
         for name, content in *about['backups'].items(), (newest, about['db']):
             chain.holds(name, content)
         _snapshots.clone(n3, 'look', 'db@monday', '--copies', '1')
@@ -478,7 +486,63 @@ class Pool(Kind):
         each(self.members, take_down)
 
 
+class PoolWithManifest(Pool):
+    """The catalog has a manifest and profiles.  The chain has linked sums, and ends with a backup
+    of the snapshot.  The JSON file also has the stamp that the backups have left on n1.
+    """
+
+    format = 4
+    STAMP = f'/var/lib/raftblk/backups/{POOL}:db.stamp'
+
+    def manifest(self):
+        n1 = self.lab.node(1)
+        found = n1.run(f'dd if=/dev/raftblk{n1.status(POOL)["minor"]} bs=4K skip=256 count=3 '
+                       'iflag=direct').raw
+        expect('the magic of the manifest', found[:4], b'MAN1')
+        return hashlib.sha256(found).hexdigest()
+
+    def hostnames(self):
+        """Only the profiles have them."""
+        catalog = self.lab.wait(lambda: _pool.catalog(self.lab.node(1)), 120, 'the catalog')
+        return [machine['hostname'] for machine in catalog['machines']]
+
+    def backup_metrics(self):
+        return dict(re.findall(r'^raftblk_backup_(\w+)_seconds\{.*volume="db"\} (\d+)$',
+                               self.lab.node(1).raftblk('metrics').out, re.M))
+
+    def make_more(self, chain, about):
+        n1 = self.lab.node(1)
+        name, has_changes = chain.back_up(n1, snapshot='monday')
+        expect(f'{name} has only changes', has_changes)
+        about['backups'][name] = about['monday']
+        # No backup is due, so this only notes the interval in the stamp.
+        expect('the newest file', chain.back_up(n1, '--every', '7d')[0], name)
+        expect('host names', self.hostnames(), [node.name for node in self.lab])
+        expect('metrics of backups', set(self.backup_metrics()), {'timestamp', 'interval'})
+        about.update(manifest=self.manifest(), stamp=n1.run(f'cat {self.STAMP}').out,
+                     backup_metrics=self.backup_metrics())
+
+    def bring_up(self, about):
+        """A machine reports its profile again when it is up, so n3 comes last."""
+        n1, n2, n3 = self.lab
+        each([n1, n2], _pool.up)
+        expect('host names', self.hostnames(), [node.name for node in self.lab])
+        _pool.up(n3)
+
+    def use(self, about):
+        n1 = self.lab.node(1)
+        expect('the manifest, which tend makes again if it cannot read it', self.manifest(),
+               about['manifest'])
+        # A stamp from the future does not count, and the host's clock may be behind.
+        then = about['backup_metrics']['timestamp']
+        n1.run(f'[ $(date +%s) -ge {then} ] || date -s @{then}')
+        n1.run(f'mkdir -p $(dirname {self.STAMP}) && cat >{self.STAMP}', input=about['stamp'])
+        expect('metrics of backups', self.backup_metrics(), about['backup_metrics'])
+        super().use(about)
+
+
 def kinds_of(release_format, lab):
     """{name: kind} for a release with this format.  Of two with one name, the later counts."""
-    kinds = Adopted, AdoptedWithDecoy, Once, Keys, Shared, Shards, Client, Cached, Pool
+    kinds = (Adopted, AdoptedWithDecoy, Once, Keys, Shared, Shards, Client, Cached, Pool,
+             PoolWithManifest)
     return {kind.name: kind(lab) for kind in kinds if kind.format <= release_format}

@@ -11,7 +11,8 @@ from rblab.release import Release, releases
 from _common import DEVICE, VOLUME, caught_up, each, expect, finish, up
 from _release import all_ok, down_all, form, read_disk, switch, up_all, write_disk
 
-FEATURE, FEATURE_BIT = 'catalog', 0x80000   # one that no release has
+FEATURE, FEATURE_BIT = 'catalog', 0x80000   # one of the newest features
+BEFORE_FEATURE = releases.BY_VERSION['0.3']     # the last release that lacks it
 VERIFIED = r'^raftblk0 \(vol0\): verify has ended: 0 blocks differed, 0 were repaired$'
 HALF_MARKED = r'^raftblk: /dev/vda: superblock B is from before the last change and was rewritten'
 INCOMPAT = slice(24, 32)        # of the superblock
@@ -62,11 +63,13 @@ class Cluster:
     """Three machines that begin with a release.  One of them writes all the time.
 
     once: the writes are large, and n1 and n2 write them once.  That takes disks of 160 MiB.
+    is_behind: the release lacks features, so `raftblk upgrade` has something to switch on.
     """
 
     def __init__(self, lab, witness=False, version=releases.LAST.version, once=False):
         self.lab = lab
         self.release = releases.BY_VERSION[version]
+        self.is_behind = self.release.format <= BEFORE_FEATURE.format
         self.old, self.new = Release(lab, self.release.commit), Release(lab)
         self.with_data = lab.nodes[:2 if witness else 3]
         self.once = lab.nodes[:2] if once else []
@@ -148,6 +151,14 @@ class Cluster:
                [found[key] for key in ('done', 'differ', 'skipped', 'in_part')],
                [node.status(VOLUME)['size'], 0, 0, 0])
 
+    def upgrade_too_early(self, node, old):
+        """One member still runs the old module."""
+        if self.is_behind:
+            refuses_upgrade(node, because=old)
+        else:
+            node.raftblk('upgrade', VOLUME)
+            expect('features', features(node), self.features)
+
     def can_upgrade(self):
         """Each member says so, and none has done it by itself."""
         for node in self.lab:
@@ -217,15 +228,16 @@ def one_at_a_time(cluster, after_step=lambda: None):
     cluster.verify()
     cluster.restart(n3)
     after_step()
-    refuses_upgrade(n2, because=n1)
+    cluster.upgrade_too_early(n2, old=n1)
     cluster.restart(n1)
     after_step()
     cluster.write_on(n1)
     cluster.switch(n2, cluster.old)
     after_step()
-    refuses_upgrade(n3, because=n2)
+    cluster.upgrade_too_early(n3, old=n2)
     cluster.switch(n2, cluster.new)
-    cluster.can_upgrade()
+    if cluster.is_behind:
+        cluster.can_upgrade()
 
 
 def under_load(cluster):

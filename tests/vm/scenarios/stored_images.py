@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
-"""The stored disks of each release come up with today's code, and have all their data."""
+"""The stored disks of each release come up with today's code, and have all their data.
+
+A short run takes each state and kind only from the first and the last release that have it.
+"""
 
 from rblab.compare import dump
 from rblab.release import releases
@@ -52,11 +55,17 @@ def bring_up_kind(lab, commit, kind):
 
 
 def run(lab):
+    def is_taken(release, first_format):
+        return (not lab.about['short'] or release.format <= first_format
+                or release == releases.LAST)
+
     lab.load()
     for release in releases.RELEASES:
         for state in STATES:
-            lab.say(f'{release.commit}: {state}')
-            bring_up(lab, release.commit, state)
+            if is_taken(release, releases.COMPATIBLE[0].format):
+                lab.say(f'{release.commit}: {state}')
+                bring_up(lab, release.commit, state)
         for name, kind in kinds_of(release.format, lab).items():
-            lab.say(f'{release.commit}: {name}')
-            bring_up_kind(lab, release.commit, kind)
+            if is_taken(release, kind.format):
+                lab.say(f'{release.commit}: {name}')
+                bring_up_kind(lab, release.commit, kind)

@@ -9,6 +9,9 @@ from _upgrade import Cluster, under_load
 LAB = {'nodes': 3, 'disk': '160M', 'slow': 3}
 TIMEOUT = 400
 VARIANTS = {
+    'upgrade_from_0_3': {
+        'TITLE': "A cluster of release 0.3 is upgraded under load, straight to today's code.",
+        'ARGS': {'version': '0.3'}},
     'upgrade_from_0_2': {
         'TITLE': "A cluster of release 0.2 is upgraded under load, straight to today's code.",
         'ARGS': {'version': '0.2'}},

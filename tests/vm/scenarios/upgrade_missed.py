@@ -10,7 +10,7 @@ from rblab.compare import dump
 
 from _common import DEVICE, VOLUME, caught_up, each, expect, up
 from _release import all_ok, switch, up_all
-from _upgrade import FEATURE, Cluster, has_feature, is_marked
+from _upgrade import BEFORE_FEATURE, FEATURE, Cluster, has_feature, is_marked
 
 LAB = {'nodes': 3, 'disk': '24M', 'slow': 3}
 TIMEOUT = 600
@@ -52,7 +52,7 @@ def stays_out(cluster, node):
 def run(lab):
     n1, _, n3 = lab
     lab.allow(LACKS, OLD_SAYS)
-    cluster = Cluster(lab)
+    cluster = Cluster(lab, version=BEFORE_FEATURE.version)
     cluster.stop_writer()
     each(lab, lambda node: switch(node, cluster.new))
     up_all(lab)

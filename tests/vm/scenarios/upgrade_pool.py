@@ -14,11 +14,16 @@ from _pool import POOL, attach
 from _pool_rescue import cut_power, start
 from _release import all_ok
 from _snapshots import clone_holds, frozen, listed, snapshot
-from _upgrade import FEATURE, runs
+from _upgrade import BEFORE_FEATURE, FEATURE, runs
 
 LAB = {'nodes': 3, 'disk': '256M', 'extra_disks': {'b': '16M'}, 'mem': 320, 'slow': 4}
 TIMEOUT = 900
 LONG = True
+VARIANTS = {
+    'upgrade_pool_from_0_3': {
+        'TITLE': "A pool of release 0.3 is upgraded under load, straight to today's code.",
+        'ARGS': {'version': '0.3'}},
+}
 
 DB = f'{POOL}/db'
 SPARE = '/dev/vdb'      # for what a backup restores
@@ -27,9 +32,9 @@ SPARE = '/dev/vdb'      # for what a backup restores
 class Pool:
     """One machine writes to db all the time.  moments: {snapshot or file: what it must have}"""
 
-    def __init__(self, lab):
-        self.lab, self.new = lab, Release(lab)
-        each(lab, Release(lab, releases.LAST.commit).install)
+    def __init__(self, lab, release):
+        self.lab, self.release, self.new = lab, release, Release(lab)
+        each(lab, Release(lab, release.commit).install)
         _pool.create(_pool.form(lab), 'db')
         self.oracle = Oracle(None, blocks=512)
         self.chain, self.moments, self.writer = Chain(DB), {}, None
@@ -75,7 +80,7 @@ class Pool:
         kept = cut_power(node)
         self.goes_on()
         start(node, kept)
-        expect('it runs the old module', runs(node, releases.LAST), False)
+        expect('it runs the old module', runs(node, self.release), False)
         all_ok(self.lab, POOL)
         self.goes_on()
 
@@ -105,9 +110,17 @@ def await_upgraded(lab, name):
              every=2)
 
 
-def run(lab):
+def refuses_new_features(node):
+    said = node.raftblk('upgrade', POOL, check=False, timeout=300)
+    expect(f'exit code of an early upgrade, which says {said.err!r}', said.rc, 1)
+    refused(node, f'set {DB} copies=2 --yes', f"'raftblk upgrade {POOL}'")
+    refused(node, f'balance {POOL}', f"'raftblk upgrade {POOL}'")
+
+
+def run(lab, version=releases.LAST.version):
     n1, n2, n3 = lab
-    pool = Pool(lab)
+    pool = Pool(lab, releases.BY_VERSION[version])
+    is_behind = pool.release.format <= BEFORE_FEATURE.format
     before = features(lab)
     pool.back_up(n1)
     pool.snapshot(n1, 'old')
@@ -120,17 +133,16 @@ def run(lab):
     pool.back_up(n2)
     pool.back_up(n3)
     pool.snapshot(n3, 'mixed')
-    said = n2.raftblk('upgrade', POOL, check=False, timeout=300)
-    expect(f'exit code of an early upgrade, which says {said.err!r}', said.rc, 1)
-    refused(n2, f'set {DB} copies=2 --yes', f"'raftblk upgrade {POOL}'")
-    refused(n2, f'balance {POOL}', f"'raftblk upgrade {POOL}'")
+    if is_behind:
+        refuses_new_features(n2)
     _pool.create(n2, 'named', *_pool.SMALL, '--on', 'n3')
     pool.restart(n3)
     pool.write_on(n2)
     pool.restart(n1)
     expect('features', features(lab), before)
     n1.raftblk('upgrade', DB)
-    expect('a volume is ahead', is_upgraded(n1, 'db') or is_upgraded(n1, 'named'), False)
+    expect('volumes with the newest features', [is_upgraded(n1, name) for name in ('db', 'named')],
+           [not is_behind] * 2)
 
     lab.say(n3.raftblk('upgrade', POOL, timeout=300).out)
     lab.wait(lambda: all(FEATURE in has for has in features(lab)), 120, FEATURE, every=2)

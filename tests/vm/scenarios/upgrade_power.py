@@ -4,7 +4,7 @@
 Two members write once, so the records that they replay have payloads in slots.
 """
 
-from _upgrade import Cluster, with_power_cuts
+from _upgrade import BEFORE_FEATURE, Cluster, with_power_cuts
 
 LAB = {'nodes': 3, 'disk': '160M', 'slow': 3}
 TIMEOUT = 900
@@ -22,5 +22,5 @@ VARIANTS = {
 }
 
 
-def run(lab, once=True, **how):
-    with_power_cuts(Cluster(lab, once=once, **how))
+def run(lab, once=True, version=BEFORE_FEATURE.version, **how):
+    with_power_cuts(Cluster(lab, once=once, version=version, **how))

@@ -7,7 +7,7 @@ from rblab.release import Release, releases
 
 from _common import DEVICE, REMOVED_SAYS, VOLUME, each, expect, finish, members, opens, up
 from _release import all_ok, down_all, form, join, read_disk, refuses_disk, switch, write_disk
-from _upgrade import FEATURE, features, has_feature, is_marked, refuses_upgrade
+from _upgrade import BEFORE_FEATURE, FEATURE, features, has_feature, is_marked, refuses_upgrade
 
 LAB = {'nodes': 3, 'disk': '24M'}
 TIMEOUT = 1200
@@ -187,6 +187,8 @@ def run(lab):
     lab.say('a token of a volume for release 0.1')
     token_lasts(lab)
     for release in reversed(releases.COMPATIBLE):
+        if release.format > BEFORE_FEATURE.format:      # it has all features, so nothing is refused
+            continue
         start_over(lab)
         lab.say(f'release {release.version}')
         meets_today(lab, release)
