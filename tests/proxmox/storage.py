@@ -21,9 +21,9 @@ class Died(Exception):
     pass
 
 
-def install(root):
+def install(root, tree=TOP):
     """The package's files, and the stand-in for Proxmox"""
-    subprocess.run(['make', '-s', '-C', f'{TOP}/userspace/proxmox', f'DESTDIR={root}', 'install'],
+    subprocess.run(['make', '-s', '-C', f'{tree}/userspace/proxmox', f'DESTDIR={root}', 'install'],
                    check=True)
     shutil.copytree(f'{HERE}/PVE', f'{root}/usr/share/perl5/PVE', dirs_exist_ok=True)
     shutil.copy(f'{HERE}/daemon', root)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Runs the steps of a case.  Each gives facts, which are names with a value."""
 
+import functools
 import json
 import os
 import re
@@ -14,17 +15,20 @@ from typing import Any, NamedTuple
 import jsonschema
 
 import units
+from export import NVMET, Export
 from module import Module
+from proxmox import Proxmox
 from subject import Subject
 from tree import TOP, Broken, output
 
 # They are empty, and only this process sees them.
-PRIVATE = ('/etc', '/sys/class/block', '/sys/fs/cgroup', '/run')
+PRIVATE = ('/etc', '/sys/block', '/sys/class/block', '/sys/kernel', '/sys/fs/cgroup', '/run')
 UNITS = Path('/etc/systemd/system')
 FSTAB_GENERATOR = '/usr/lib/systemd/system-generators/systemd-fstab-generator'
 INVISIBLE = {'<TAB>': '\t', '<CR>': '\r', '<BOM>': '\ufeff', '<SPACE>': ' ', ' | ': '\n'}
 # Their values differ from run to run, or are text for people.  Only the type counts.
-VARIES = re.compile(r'\b(uuid|incarnation|super\.log|why|next|ID_FS_UUID(_SUB)?)$')
+VARIES = re.compile(r'\b(uuid|incarnation|super\.log|ID_FS_UUID(_SUB)?|'
+                    r'why|next|error|description)$')
 SYSTEMCTL = '''#!/bin/sh
 case "$1 $*" in
 show*LoadState*) echo loaded ;;
@@ -51,7 +55,7 @@ def make_private(tmp: Path) -> None:
         (tmp / name).write_text(text)
         (tmp / name).chmod(0o755)
     os.environ.update(PATH=f'{tmp}:{os.environ["PATH"]}', RAFTBLK_ALLOW_FILE='1',
-                      SYSTEMD_LOG_TARGET='null')
+                      SYSTEMD_LOG_TARGET='null', IMAGES=str(TOP / 'tests/release/images'))
 
 
 def empty(folder: Path) -> Path:
@@ -67,6 +71,17 @@ def empty(folder: Path) -> Path:
 def write(path: str, text: str) -> None:
     Path(path).parent.mkdir(parents=True, exist_ok=True)
     Path(path).write_bytes(text.encode())
+
+
+def write_lines(path: str, lines: str) -> None:
+    for name, text in INVISIBLE.items():
+        lines = lines.replace(name, text)
+    write(path, lines.removesuffix('<EOF>') if '<EOF>' in lines else lines + '\n')
+
+
+def steady(facts: Facts) -> Facts:
+    return {name: type(value).__name__ if VARIES.search(name) else value
+            for name, value in facts.items()}
 
 
 def flatten(value: Any, path: str) -> Iterator[tuple[str, Any]]:
@@ -137,14 +152,16 @@ class Machine:
         facts = {'exit code': done.returncode, **dict(printed(done.stdout))}
         for op, attrs in self.module.requests:
             facts.update(flatten(attrs, f'request {op}'))
-        return {name: type(value).__name__ if VARIES.search(name) else value
-                for name, value in facts.items()}
+        return steady(facts)
 
     def step_fails(self, line: str) -> Facts:
-        return self.step_raftblk(line.removeprefix('raftblk '), succeeds=False)
+        name, _, rest = line.partition(' ')
+        return getattr(self, f'step_{name}')(rest, succeeds=False)
 
     def step_old(self, line: str) -> None:
-        self.tool(self.old, line.removeprefix('raftblk '))
+        subject, self.subject = self.subject, self.old
+        self.step(line)
+        self.subject = subject
 
     def step_sh(self, line: str) -> None:
         output('sh', '-ec', line)
@@ -185,9 +202,7 @@ class Machine:
         return self.tool(subject, 'probe /dev/raftblk0').stdout.partition('=')[2].split()
 
     def step_boot(self, fstab: str) -> Facts:
-        for name, text in INVISIBLE.items():
-            fstab = fstab.replace(name, text)
-        write('/etc/fstab', fstab.removesuffix('<EOF>') if '<EOF>' in fstab else fstab + '\n')
+        write_lines('/etc/fstab', fstab)
         shutil.rmtree('/etc/raftblk', ignore_errors=True)
         self.udev(self.old)
         lines = self.generate()
@@ -208,3 +223,26 @@ class Machine:
     def step_has(self, line: str) -> None:
         if line not in self.booted:
             raise Broken('the boot had only:\n' + '\n'.join(sorted(self.booted)))
+
+    def step_export(self, settings: str, succeeds: bool = True) -> Facts:
+        write_lines('/etc/raftblk/vol0.nvme', settings)
+        return Export(self.module, self.tmp).start(self.subject, succeeds)
+
+    def step_unexport(self, _: str) -> Facts:
+        return Export(self.module, self.tmp).stop(self.subject)
+
+    def step_shows(self, line: str) -> None:
+        name, value = line.split()
+        if not (NVMET / name).exists() or (NVMET / name).read_text() != value:
+            raise Broken('nvmet does not have that')
+
+    @functools.cached_property
+    def proxmox(self) -> Proxmox:
+        return Proxmox(self.subject, Path.cwd())
+
+    def step_storage(self, line: str) -> None:
+        key, value = line.split()
+        self.proxmox.storage.config[key] = value
+
+    def step_pve(self, line: str, succeeds: bool = True) -> Facts:
+        return steady(dict(flatten(self.proxmox.call(line, succeeds), 'pve')))
