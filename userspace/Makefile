@@ -53,7 +53,7 @@ CORE := $(addprefix format/,clients.c config.c entry.c feature.c keys.c lock.c l
 	$(addprefix secure/,crypto.c handshake.c line.c noise.c record.c version_1.c version_2.c) \
 	ask/refusal.c ask/route.c ask/search.c \
 	log/hash.c log/log.c log/recover.c log/spares.c log/window.c msg/kind.c msg/wire.c \
-	msg/wire_change.c verdict/copy.c verdict/group.c verdict/verdict.c verdict/volume.c
+	msg/wire_change.c $(addprefix verdict/,copy.c fate.c group.c verdict.c volume.c)
 OBJS := $(SRCS:%.c=$(OUT)/%.o) $(CORE:%.c=$(OUT)/core/%.o)
 
 .PHONY: all install clean link-words

@@ -16,7 +16,8 @@ all: $(OUT)/toolunit $(OUT)/mkring $(OUT)/mkjoiner $(OUT)/nlbad $(OUT)/invite $(
      $(OUT)/tear_moves $(OUT)/cut $(OUT)/mkbackup $(OUT)/chains $(OUT)/salvage $(OUT)/census \
      $(OUT)/eio.so
 
-$(OUT)/toolunit: private CFLAGS += -Wl,--wrap=gethostname
+$(OUT)/toolunit: private CFLAGS += -Wl,--wrap=gethostname,--wrap=shard_copy \
+	-Wl,--wrap=ask_members_of,--wrap=site_copy_is_blank
 $(OUT)/toolunit: $(wildcard unit/*) $(TOOL) $(wildcard ../../userspace/*/*.h)
 	$(CC) $(CFLAGS) -o $@ unit/*.c $(TOOL) $(LDLIBS)
 

@@ -112,11 +112,11 @@ judged "a copy here has lost blocks" "copy[0]['lost_blocks'] = 2; copy[4]['lost_
 judged "a copy moves" "overview[1]['holders'].append(holder(4, 5, flags=[], good=False, catching_up=True))" \
 	"10 CATCHING UP: $ALL: n5 catching up on shard 2; the volume survives any 1 machine, and 3 of the 15 pairs. Next: ."
 judged "its old place is still taken" "copy[1] = {'removed': True, 'lost_blocks': 1}" \
-	"0 OK: $ALL; the volume survives any 1 machine, and 3 of the 15 pairs. Next: run 'raftblk balance vol0' here, to free the space of the old copy of shard 2."
+	"0 OK: $ALL; the volume survives any 1 machine, and 3 of the 15 pairs. Next: run 'raftblk balance vol0' here, to free the space of the old copy of shard 2, unless a rescue has left that behind."
 RENEWED="for h in overview[4]['holders']: h['id'] += 3"
 judged "a copy here has left, and has not heard so" "$RENEWED
 on(1, 5).update(good=False, connected=False)" \
-	"11 DEGRADED: 1 of 6 shards has 2 of 3 copies: this machine's copy of shard 5 is an old one; I/O stops if n5 or n6 fails. Next: run 'raftblk balance vol0' here, to free the space of the old copy of shard 5."
+	"11 DEGRADED: 1 of 6 shards has 2 of 3 copies: this machine's copy of shard 5 is an old one; I/O stops if n5 or n6 fails. Next: run 'raftblk balance vol0' here, to free the space of the old copy of shard 5, unless a rescue has left that behind."
 judged "a copy here is so new that the shard does not list it yet" "copy[1] = {'node_id': 4}" \
 	"0 OK: $ALL; the volume survives any 1 machine, and 3 of the 15 pairs. Next: ."
 judged "a new volume" "place(1, [1], [1], [1])" \

@@ -66,13 +66,20 @@ enum raftblk_copy_state observe_own_in_group(const struct nl_volume *vol)
 	return raftblk_copy_state(&f);
 }
 
-enum raftblk_copy_state observe_shard(const struct nl_copy *copy)
+struct raftblk_copy_facts observe_shard_local(const struct nl_copy *copy)
 {
-	return raftblk_copy_state(&(struct raftblk_copy_facts){
+	return (struct raftblk_copy_facts){
 		.self = true, .fault = copy->fault, .removed = copy->removed,
 		.superseded = copy->has.elsewhere,
 		.disk_silent = copy->disk_silent > DISK_SILENT_MS,
-	});
+	};
+}
+
+enum raftblk_copy_state observe_shard(const struct nl_copy *copy)
+{
+	struct raftblk_copy_facts f = observe_shard_local(copy);
+
+	return raftblk_copy_state(&f);
 }
 
 s64 observe_error(const struct nl_volume *vol)

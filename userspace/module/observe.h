@@ -25,6 +25,9 @@ enum raftblk_copy_state observe_own_in_group(const struct nl_volume *vol);
 /* The same as observe_own(), for a shard's copy in the status of the whole volume */
 enum raftblk_copy_state observe_shard(const struct nl_copy *copy);
 
+/* Its local facts */
+struct raftblk_copy_facts observe_shard_local(const struct nl_copy *copy);
+
 /* Ask about this machine's copy, as in own_is(vol, RUNNING). */
 #define own_is(vol, question)	raftblk_copy_is(observe_own(vol), RAFTBLK_IS_##question)
 #define shard_is(copy, question) raftblk_copy_is(observe_shard(copy), RAFTBLK_IS_##question)

@@ -4,149 +4,16 @@
 
 #include "../cluster/ask.h"
 #include "../cluster/wait.h"
-#include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/terminal.h"
-#include "../module/observe.h"
 #include "../module/shard.h"
 #include "balance.h"
 #include "census.h"
+#include "fate.h"
 #include "move.h"
 
-#define TOLD_MS		15000	/* until a copy hears that it was removed */
-#define POLL_MS		200
 #define STEPS_MAX	6	/* for one shard in one run; two or three may be needed */
 #define ROUNDS_MAX	6	/* one moves, and the next frees; a failure may cost more */
-
-/* ---- copies that are no longer needed ---- */
-
-static bool was_told(struct site *site, u32 shard)
-{
-	struct nl_volume *copy __put = NULL;
-
-	return !shard_copy(site->nl, site->root.name, shard, &copy) && own_is(copy, REMOVED);
-}
-
-/* What follows from a removal of which this machine's copy has heard */
-enum removal {
-	REMOVAL_NONE,
-	REMOVAL_FREES,
-	REMOVAL_BY_RESCUE,	/* the copy may have newer data than the shard */
-	REMOVAL_UNCLEAR,	/* the leader has not said which of these two it is */
-};
-
-/*
- * Only the copy itself knows for certain that it was removed.  While the shard has no leader, even
- * an old copy may be the last one.
- */
-static enum removal find_removal(struct mover *m, u32 shard)
-{
-	const char *name = m->site->root.name;
-	struct nl_volume *copy __put = NULL;
-	struct raftblk_config config;
-	bool votes = false;
-	u64 newest = 0;
-
-	if (!shard_leader(&m->now.shard[shard]) || shard_copy(m->site->nl, name, shard, &copy) ||
-	    !own_is(copy, FREEABLE))
-		return REMOVAL_NONE;
-	list_for_each(member, copy->members) {
-		votes |= member->self && member->flags & (RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW);
-		newest = max(newest, member->id);
-	}
-	/* Any other learner may have the newest blocks, even in the middle of a catch-up. */
-	if (!votes && !copy->last)
-		return REMOVAL_FREES;
-	if (ask_members_of(m->site->nl, SHARD_GROUP(name, shard), &config))
-		return REMOVAL_UNCLEAR;
-	return raftblk_config_rescued_since(&config, newest) ? REMOVAL_BY_RESCUE : REMOVAL_FREES;
-}
-
-/* Does the shard work, and list no copy with a vote on this machine? */
-static bool does_without(const struct mover *m, u32 shard)
-{
-	const struct shard *s = &m->now.shard[shard];
-	const struct holder *own = shard_holder_on(s, m->site->root.node_id);
-
-	return shard_leader(s) && (!own || own->arrives);
-}
-
-/* Is there a logical volume without a superblock, which the shard does not need? */
-static bool is_blank(struct mover *m, u32 shard)
-{
-	return lvm_has(&m->site->lvm, shard) && does_without(m, shard) &&
-	       site_copy_is_blank(m->site, shard);
-}
-
-/* Is there a copy that the shard does not list, and that has not heard so? */
-static bool is_unlisted(struct mover *m, u32 shard)
-{
-	return lvm_has(&m->site->lvm, shard) && does_without(m, shard) &&
-	       !shard_holder_on(&m->now.shard[shard], m->site->root.node_id) &&
-	       !was_told(m->site, shard) && !is_blank(m, shard);
-}
-
-/* A copy dials only the members that it knows.  If all have left, the leader's answer tells it. */
-static bool leader_tells(struct mover *m, u32 shard)
-{
-	const char *name = m->site->root.name;
-	struct nl_volume *copy __put = NULL;
-	struct raftblk_config config;
-
-	/* With a module of release 0.3 the tool asks by itself, so the copy would hear nothing. */
-	if (!m->site->nl->takes_changes || !shard_leader(&m->now.shard[shard]) ||
-	    shard_copy(m->site->nl, name, shard, &copy) ||
-	    copy->leader || !own_is(copy, RUNNING))
-		return false;
-	return !ask_members_of(m->site->nl, SHARD_GROUP(name, shard), &config) &&
-	       raftblk_config_has_outlived(&config, copy->node_id);
-}
-
-static int free_copy(struct site *site, u32 shard)
-{
-	printf("shard %u: freeing %s, because %s\n", shard, site->lvm.lv[shard].path,
-	       was_told(site, shard) ? "the shard has removed that copy" :
-	       "it has no superblock, and the shard works without it");
-	fflush(stdout);
-	return site_free_copy(site, shard);
-}
-
-static void tell_kept(const struct site *site, u32 shard, enum removal removal)
-{
-	const char *name = site->root.name, *path = site->lvm.lv[shard].path;
-
-	if (removal == REMOVAL_UNCLEAR) {
-		fprintf(stderr, "The old copy on %s is kept, because the leader of shard %u does not "
-			"answer. Run 'raftblk balance %s' again later.\n", path, shard, name);
-		return;
-	}
-	fprintf(stderr, "Shard %u no longer lists the copy on %s. That copy %sis kept. If the shard was "
-		"rescued without it, it may have newer data. To give it up, run 'raftblk down %s', "
-		"'lvremove %s' and 'raftblk up %s'.\n", shard, path,
-		removal ? "" : "has not heard so, and ", name, path, name);
-}
-
-static int free_copies(struct mover *m)
-{
-	u64 until = now_ms() + TOLD_MS;
-	struct site *site = m->site;
-	int ret = EXIT_OK;
-
-	for (u32 shard = 1; shard <= site->root.shards && !ret; shard++) {
-		bool has_left = leader_tells(m, shard);
-		enum removal removal;
-
-		while ((has_left ? !was_told(site, shard) : is_unlisted(m, shard)) &&
-		       site_copy_is_up(site, shard) && now_ms() < until)
-			usleep(POLL_MS * 1000);
-		removal = lvm_has(&site->lvm, shard) ? find_removal(m, shard) : REMOVAL_NONE;
-		if (removal == REMOVAL_FREES || (!removal && is_blank(m, shard)))
-			ret = free_copy(site, shard);
-		else if (removal || is_unlisted(m, shard))
-			tell_kept(site, shard, removal);
-	}
-	return ret;
-}
 
 /* ---- steps ---- */
 
@@ -176,13 +43,14 @@ static bool is_called_off(const struct mover *m)
 /* Another machine may just have taken this one's copy of the same shard. */
 static int take_step(struct mover *m, const struct step *step)
 {
-	enum removal removal = find_removal(m, step->shard);
+	enum raftblk_fate fate = fate_find(m->site, &m->now.shard[step->shard], step->shard);
 
-	if (removal > REMOVAL_FREES && step->kind != STEP_DROP)
+	if (fate >= RAFTBLK_FATE_KEEP_UNANSWERED && step->kind != STEP_DROP)
 		return fail(REFUSED(DAMAGED), "%s, shard %u: this machine takes no new copy while it keeps the "
 			    "old one, which may have newer data", m->site->root.name, step->shard);
-	return (removal == REMOVAL_FREES ? free_copy(m->site, step->shard) : EXIT_OK) ?:
-	       move_step(m, step);
+	if (fate == RAFTBLK_FATE_FREE_REMOVED)
+		return fate_settle(m->site, step->shard, fate) ?: move_step(m, step);
+	return move_step(m, step);
 }
 
 /* A shard that cannot be changed must not keep the others from getting their copies back. */
@@ -226,7 +94,7 @@ static int stand_in(struct mover *m)
 	m->stands_in = true;
 	for (u32 shard = 1; shard <= m->now.shards; shard++) {
 		if (!plan_stand_in(&m->now, m->site->root.node_id, shard, &step) ||
-		    is_unlisted(m, shard) || find_removal(m, shard) > REMOVAL_FREES ||
+		    fate_find(m->site, &m->now.shard[shard], shard) >= RAFTBLK_FATE_KEEP_UNTOLD ||
 		    is_called_off(m))
 			continue;
 		print_step(&m->now, &step);
@@ -372,7 +240,7 @@ static int do_part(struct mover *m)
 {
 	m->stands_in = false;
 	/* Freeing may wait, and meanwhile an unfinished copy may get its vote. */
-	return free_copies(m) ?: move_look(m) ?: take_share(m) ?: stand_in(m);
+	return fate_settle_all(m->site, &m->now) ?: move_look(m) ?: take_share(m) ?: stand_in(m);
 }
 
 int balance_answer(struct site *site, const struct call *call)
@@ -492,9 +360,8 @@ int balance_show(struct site *site, u32 drain)
 			then += m.plan.on[shard] >> i & 1;
 		printf("%s%s has %u of %u shards, and should have %u\n", o->host, o->away ? " (away)" : "",
 		       placement_count(p, o->id), p->shards, then);
-		for (u32 shard = 1; shard <= p->shards && o->id == site->root.node_id; shard++)
-			if (find_removal(&m, shard) == REMOVAL_FREES || is_blank(&m, shard))
-				printf("  shard %u: freeing %s\n", shard, site->lvm.lv[shard].path);
+		if (o->id == site->root.node_id)
+			fate_show_all(site, p);
 		for (u32 step = 0; step < nr; step++) {
 			printf("  ");
 			print_step(p, &steps[step]);

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "../../kernel/core/verdict/fate.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
 #include "../module/whole.h"
@@ -62,20 +63,28 @@ static struct nl_copy *local_copy(const struct shards *s, const struct raftblk_g
 	return group->has.copy ? &group->copy : NULL;
 }
 
-/* Has this machine's copy left?  It may not know.  A new one has a higher id than all listed. */
+/*
+ * Would 'balance' look into freeing this machine's copy?  Status asks no leader, so it cannot know
+ * of a rescue.  A new copy is not listed yet, but has a higher id than all that are.
+ */
 static bool has_old_copy(const struct shards *s, const struct raftblk_group_verdict *g)
 {
 	struct nl_group *group = whole_group(s->v->vol, g->shard);
-	bool listed = false, older = false;
+	struct raftblk_fate_facts f = {
+		.led = g->leader, .listing = RAFTBLK_LISTS_LEARNER,
+		.copy = observe_shard_local(&group->copy),
+	};
+	enum raftblk_fate fate;
 
-	if (!group->has.copy)
-		return false;
-	list_for_each(h, group->holders) {
-		listed |= h->id == group->copy.node_id;
-		older |= h->id > group->copy.node_id;
-	}
-	return shard_is(&group->copy, REMOVED) ||
-	       (g->leader && !shard_is(&group->copy, FAILED) && older && !listed);
+	list_for_each(h, group->holders)
+		if (h->id > group->copy.node_id)
+			f.listing = RAFTBLK_LISTS_NOTHING;
+	if (list_find(group->holders, id, group->copy.node_id))
+		f.listing = RAFTBLK_LISTS_VOTER;
+	fate = group->has.copy ? raftblk_shard_fate(&f) : RAFTBLK_FATE_STAYS;
+	/* 'balance' has the leader tell the copy, but only one that runs can hear that. */
+	return fate == RAFTBLK_FATE_ASK_LEADER ||
+	       (fate == RAFTBLK_FATE_KEEP_UNTOLD && shard_is(&group->copy, RUNNING));
 }
 
 /* ---- what is wrong ---- */
@@ -279,7 +288,8 @@ static void add_balance(const struct shards *s, char *next)
 		add(more(next, "; "), "add %s more machine%s with 'raftblk member add %s'",
 		    health_number(s->copies - machines), s->copies - machines > 1 ? "s" : "", v->name);
 	if (removed)
-		add(more(next, "; "), "run 'raftblk balance %s' here, to free the space of the old copy of %s",
+		add(more(next, "; "), "run 'raftblk balance %s' here, to free the space of the old copy of %s, "
+		    "unless a rescue has left that behind",
 		    v->name, SHARDS_TEXT(removed));
 }
 

@@ -109,6 +109,7 @@ int main(int argc, char **argv)
 	test_placement();
 	test_plan();
 	test_copy();
+	test_fate();
 	test_report();
 	test_version();
 	test_first_module();

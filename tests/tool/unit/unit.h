@@ -83,6 +83,9 @@ int show_pool(const char *how);
 /* copy.c */
 void test_copy(void);
 
+/* fate.c */
+void test_fate(void);
+
 /* show.c */
 int show_mount(const char *path);
 int show_mounts(const char *path);
