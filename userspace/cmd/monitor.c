@@ -34,7 +34,7 @@ static enum raftblk_grade judge(struct nl_volume *vol)
 {
 	status_complete(vol);
 	report_free(report_take(vol, false));
-	return health_grade(vol->state);
+	return raftblk_cause_grade(health_stored_cause(vol));
 }
 
 static int monitor_look(const struct args *a, struct nl_volume *volumes)

@@ -463,6 +463,8 @@ struct nl_volume {
 	const char *service;
 	const char *why;
 	const char *next;
+	/* Not in JSON: "cause" as enum raftblk_cause, if the tool has set that. */
+	u32 cause_number;
 	struct {
 		u8 path, name, minor, force, uuid, key, io_timeout, quorum_reads, size, block_size;
 		u8 node_id, role, term, leader, owner, owner_token, openers, fenced, quorum;

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "../view/health.h"
 #include "judge_internal.h"
 
 void clause_add(const struct finding *f, struct clauses *list, struct clause clause)
@@ -31,16 +32,9 @@ static void emit(struct judge *j, struct finding f, enum pool_condition conditio
 
 /* ---- the groups that are up here ---- */
 
-#define WORD_ROW(name, word, grade)	word,
-
 enum raftblk_cause group_cause(const struct nl_volume *group)
 {
-	static const char *const words[] = { RAFTBLK_CAUSES(WORD_ROW) };
-	enum raftblk_cause cause = 0;
-
-	while (cause != RAFTBLK_CAUSE_NONE && strcmp(words[cause], group->cause))
-		cause++;
-	return cause;
+	return health_stored_cause(group);
 }
 
 void finding_from_group(struct finding *f, const struct nl_volume *group)

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../view/finding.h"
 #include "report_internal.h"
 #include "room.h"
 
@@ -97,14 +98,19 @@ static void add_lvm_name(char *text, const struct finding *f, bool of_group)
 	add(text, "%s", of_group ? group : lv);
 }
 
-/* @field: what stands between the braces, see phrases.h */
-static void add_field(char *text, char *field, const struct finding *f, const struct clause *c)
-{
-	const char *name = strsep(&field, "|");
+/* What the fields of one phrase are filled from */
+struct source {
+	const struct finding *f;
+	const struct clause *c;
+};
 
-	if (field)
-		add(text, "%s", c->count == 1 ? name : field);
-	else if (!strcmp(name, "hosts"))
+/* phrases.h lists the names. */
+static void add_field(char *text, const char *name, const void *source)
+{
+	const struct finding *f = ((const struct source *)source)->f;
+	const struct clause *c = ((const struct source *)source)->c;
+
+	if (!strcmp(name, "hosts"))
 		add_hosts(text, f->pool, &c->on, "and");
 	else if (!strcmp(name, "any"))
 		add_hosts(text, f->pool, &c->on, "or");
@@ -147,15 +153,7 @@ static void add_field(char *text, char *field, const struct finding *f, const st
 static void add_phrase(char *text, const char *phrase, const struct finding *f,
 		       const struct clause *c)
 {
-	char *rest = strdupa(phrase);
-
-	if (!strchr(", ", phrase[0]))
-		more(text, "; ");
-	while (rest) {
-		add(text, "%s", strsep(&rest, "{"));
-		if (rest)
-			add_field(text, strsep(&rest, "}"), f, c);
-	}
+	finding_add_phrase(text, NULL, phrase, c->count, add_field, &(struct source){ f, c });
 }
 
 #define WORDS_ROW(name, words)	words,

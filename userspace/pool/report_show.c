@@ -116,7 +116,7 @@ static void show_up(const struct report *r)
 	struct table t = TABLE("VOLUME HERE", "SIZE", "COPY", "DEVICE", "STATE");
 
 	list_for_each(vol, r->pool.up) {
-		enum raftblk_grade grade = health_grade(vol->state);
+		enum raftblk_grade grade = raftblk_cause_grade(health_stored_cause(vol));
 
 		if (!pool_has(&r->pool, vol))
 			continue;

@@ -92,10 +92,7 @@ struct report *report_take(struct nl_volume *root, bool thorough)
 	take(r, thorough);
 	r->pool.nl = NULL;
 	report_judge(r);
-	field_set_text(root, state, health_states[r->verdict.grade].name);
-	field_set_text(root, cause, health_cause(r->verdict.cause));
-	field_set_text(root, why, r->verdict.why);
-	field_set_text(root, next, r->verdict.next);
+	health_store(root, r->verdict.cause, r->verdict.why, r->verdict.next);
 	return r;
 }
 

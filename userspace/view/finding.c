@@ -3,7 +3,34 @@
 #include <string.h>
 
 #include "../lib/terminal.h"
+#include "../lib/text.h"
 #include "finding.h"
+
+#define add(text, words)	text_add(text, HEALTH_TEXT, "%s", words)
+
+void finding_add_phrase(char *text, const char *join, const char *phrase, u32 count,
+			finding_field_fn *fill, const void *arg)
+{
+	char *rest = strdupa(phrase);
+
+	if (join || !text[0])
+		rest += strspn(rest, ", ");
+	if (text[0])
+		add(text, join ?: strchr(", )", phrase[0]) ? "" : "; ");
+	while (rest) {
+		char *name, *many;
+
+		add(text, strsep(&rest, "{"));
+		if (!rest)
+			break;
+		many = strsep(&rest, "}");
+		name = strsep(&many, "|");
+		if (many)
+			add(text, count == 1 ? name : many);
+		else
+			fill(text, name, arg);
+	}
+}
 
 void finding_show_state(const char *name, enum raftblk_grade grade, const char *why)
 {

@@ -55,8 +55,12 @@ extern const struct health_state {
 	int code;
 } health_states[];
 
-/* The grade that has this name */
-enum raftblk_grade health_grade(const char *name);
+/* Put a verdict into the fields of @vol. */
+void health_store(struct nl_volume *vol, enum raftblk_cause cause, const char *why,
+		  const char *next);
+/* The cause in those fields; RAFTBLK_CAUSE_NONE if there is no verdict yet. */
+enum raftblk_cause health_stored_cause(const struct nl_volume *vol);
+
 /* As in JSON: "no-majority", ... */
 const char *health_cause(enum raftblk_cause cause);
 

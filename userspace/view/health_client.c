@@ -1,113 +1,141 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The verdict in words, on a client.  It knows less than a member, and can change nothing. */
-#include <inttypes.h>
-
-#include "../lib/address.h"
+/* The finding on a client.  It knows less than a member, and can change nothing. */
 #include "../module/volume.h"
 #include "health_internal.h"
 
-static void tell_removed(const struct view *v, struct health *h)
+/* ---- a fault ---- */
+
+static bool is_banned(struct nl_volume *vol)
 {
-	add(h->why, "the members refuse this client, because it was removed from the volume");
-	add(h->next, "unmount the volume here, and run 'raftblk detach %s'", v->name);
+	return or_zero(list_find(vol->clients, id, vol->node_id), fenced);
 }
 
-static void tell_fenced(const struct view *v, struct health *h)
+void health_state_client_fault(struct view *v)
 {
-	u64 owner = v->vol->owner, self = v->vol->node_id;
-	bool has_ticket = member_has_ticket(v->vol);
+	u64 owner = v->vol->owner;
 
-	if (or_zero(list_find(v->vol->clients, id, self), fenced)) {
-		add(h->why, "this machine is fenced, so it can neither read nor write the volume");
-		add(h->next, "end the programs that use the volume here, and unmount it; then run 'raftblk "
-		    "unfence %s %s'%s", FULL_NAME(v->vol),
-		    has_ticket ? v->vol->client_name : USER_TEXT(v->vol, self),
-		    has_ticket ? " on a machine with a copy" : "");
-		return;
+	if (v->cause == RAFTBLK_CAUSE_REMOVED)
+		state(v, CONDITION_CLIENT_REMOVED);
+	else if (is_banned(v->vol))
+		state(v, CONDITION_FENCED);
+	else if (owner && owner != v->vol->node_id)
+		state(v, CONDITION_OWNED, .amount = owner);
+	else
+		state(v, CONDITION_ERRORS);
+}
+
+void health_advise_client_fault(struct view *v)
+{
+	struct nl_volume *vol = v->vol;
+
+	if (v->cause == RAFTBLK_CAUSE_REMOVED) {
+		advise(v, ADVICE_DETACH);
+	} else if (is_banned(vol)) {
+		advise(v, ADVICE_END_USE);
+		advise(v, member_has_ticket(vol) ? ADVICE_UNFENCE_CLIENT : ADVICE_UNFENCE_MACHINE,
+		       .text = vol->client_name, .amount = vol->node_id);
+	} else {
+		advise(v, ADVICE_END_PROGRAMS);
+		advise(v, ADVICE_ASK_IF_FENCED);
 	}
-	if (owner && owner != self)
-		add(h->why, "%s has the volume, and ", USER_TEXT(v->vol, owner));
-	add(h->why, "programs that use the volume here get errors");
-	add(h->next, "end these programs, and unmount the volume here; if this client is fenced, 'raftblk "
-	    "status %s' on a member says so", FULL_NAME(v->vol));
 }
 
-void health_add_holders(const struct view *v, char *text, char *next)
-{
-	const struct raftblk_group_verdict *g = &v->verdict.group[0];
-	u32 silent = raftblk_facts_all(&v->facts) & ~g->answering & ~g->unreached;
-	u32 ill = g->leader ? g->answering & ~g->good & ~g->behind : 0;
-	u32 cut = g->cut | g->unreached;
+/* ---- the members ---- */
 
-	if (silent)
-		add(more(text, ", "), "%s %s not answer", names(v, silent, "and"),
-		    hweight32(silent) > 1 ? "do" : "does");
-	for_each_in(i, ill)
-		add(more(text, ", "), "%s answers but is not up to date", host(v, i));
+static const struct raftblk_group_verdict *group_of(const struct view *v)
+{
+	return &v->verdict.group[0];
+}
+
+static u32 silent(const struct view *v)
+{
+	return raftblk_facts_all(&v->facts) & ~group_of(v)->answering & ~group_of(v)->unreached;
+}
+
+static u32 ill(const struct raftblk_group_verdict *g)
+{
+	return g->leader ? g->answering & ~g->good & ~g->behind : 0;
+}
+
+void health_state_holders(struct view *v)
+{
+	const struct raftblk_group_verdict *g = group_of(v);
+
+	if (silent(v))
+		state(v, CONDITION_SILENT, .on = silent(v));
+	for_each_in(i, ill(g))
+		state(v, CONDITION_NOT_UP_TO_DATE, .on = 1U << i);
 	for_each_in(i, g->behind)
-		add(more(text, ", "), "%s catching up", host(v, i));
-	if (cut)
-		add(more(text, ", "), "this machine does not reach %s", names(v, cut, "or"));
-	silent &= ~health_add_running(next, v, silent);
-	if (silent)
-		add(more(next, "; "), "start %s (or repair the network)", names(v, silent, "and"));
-	health_add_cut(next, v, cut);
-	if (ill || g->unreached)
-		health_add_ask(next, v, first_of(ill ?: g->answering));
+		state(v, CONDITION_BEHIND, .on = 1U << i);
+	if (g->cut | g->unreached)
+		state(v, CONDITION_UNREACHED, .on = g->cut | g->unreached);
 }
 
-static void tell_waiting(const struct view *v, struct health *h)
+void health_advise_holders(struct view *v)
 {
-	const struct raftblk_group_verdict *g = &v->verdict.group[0];
-	char list[HEALTH_TEXT] = "";
+	const struct raftblk_group_verdict *g = group_of(v);
 
-	if (h->verdict.cause == RAFTBLK_CAUSE_ELECTING && !g->holders) {
-		add(h->why, "no member has answered yet, and I/O waits");
+	health_advise_on(v, ADVICE_START_SILENT, silent(v) & ~health_advise_running(v, silent(v)));
+	health_advise_cut(v, g->cut | g->unreached);
+	if (ill(g) || g->unreached)
+		health_advise_ask(v, first_of(ill(g) ?: g->answering));
+}
+
+/* ---- while I/O waits ---- */
+
+static bool has_just_begun(const struct view *v)
+{
+	return v->cause == RAFTBLK_CAUSE_ELECTING && !group_of(v)->holders;
+}
+
+void health_state_client_waits(struct view *v)
+{
+	u32 first;
+
+	if (has_just_begun(v)) {
+		state(v, CONDITION_NO_ANSWER_YET);
 		return;
 	}
-	if (g->unreached)
-		add(h->why, "this machine reaches a majority, but no leader, and I/O may wait");
-	else if (h->verdict.cause == RAFTBLK_CAUSE_ELECTING)
-		add(h->why, "there is no leader yet, and I/O waits");
-	else if (h->verdict.cause == RAFTBLK_CAUSE_NO_MAJORITY)
-		add(h->why, "this machine reaches no majority, and I/O waits");
-	else if (h->verdict.cause == RAFTBLK_CAUSE_NO_LEADER)
-		add(h->why, "no leader has answered for %" PRIu64 " s, and I/O waits",
-		    v->facts.electing_ms / 1000);
+	if (group_of(v)->unreached)
+		state(v, CONDITION_LEADER_UNREACHED);
+	else if (v->cause == RAFTBLK_CAUSE_ELECTING)
+		state(v, CONDITION_ELECTING);
+	else if (v->cause == RAFTBLK_CAUSE_NO_MAJORITY)
+		state(v, CONDITION_MAJORITY_UNREACHED);
+	else if (v->cause == RAFTBLK_CAUSE_NO_LEADER)
+		state(v, CONDITION_LEADER_SILENT, .amount = v->facts.electing_ms);
 	else
-		add(h->why, "too few members have all of the data, and I/O waits");
-	health_add_holders(v, list, h->next);
-	if (list[0])
-		add(h->why, ": %s", list);
-	if (h->next[0] || h->verdict.grade != RAFTBLK_GRADE_STOPPED)
+		state(v, CONDITION_TOO_FEW_GOOD);
+	first = v->conditions.nr;
+	health_state_holders(v);
+	health_join_list(v, first, ": ");
+}
+
+void health_advise_client_waits(struct view *v)
+{
+	if (has_just_begun(v))
 		return;
-	add(h->next, "'raftblk status %s' on a member says more", v->name);
+	health_advise_holders(v);
+	if (v->advice.nr || v->grade != RAFTBLK_GRADE_STOPPED)
+		return;
+	advise(v, ADVICE_ASK_MEMBER);
 	/* A leader counts once its view has arrived, and that is larger than a packet. */
-	if (h->verdict.cause == RAFTBLK_CAUSE_NO_LEADER)
-		add(h->next, "; if there is a leader, check " LARGE_PACKETS " from it to this machine");
+	if (v->cause == RAFTBLK_CAUSE_NO_LEADER)
+		advise(v, ADVICE_CHECK_VIEW);
 }
 
-void health_tell_client_stop(const struct view *v, struct health *h)
-{
-	if (h->verdict.cause == RAFTBLK_CAUSE_REMOVED)
-		tell_removed(v, h);
-	else if (h->verdict.cause == RAFTBLK_CAUSE_FENCED)
-		tell_fenced(v, h);
-	else
-		tell_waiting(v, h);
-}
+/* ---- while I/O goes on, without shards ---- */
 
-void health_tell_client(const struct view *v, struct health *h)
+void health_explain_client(struct view *v)
 {
-	const struct raftblk_group_verdict *g = &v->verdict.group[0];
+	const struct raftblk_group_verdict *g = group_of(v);
 	struct raftblk_survival s = v->verdict.survival;
 
-	health_add_holders(v, h->why, h->next);
+	health_state_holders(v);
+	health_advise_holders(v);
 	if (s.spare > 0)
-		add(more(h->why, "; "), "any %s of %s may fail", health_number(s.spare),
-		    names(v, h->verdict.sound & (g->old.machines | g->new.machines), "and"));
-	else if (s.needed)
-		add(more(h->why, "; "), "I/O stops if %s fails", names(v, s.needed, "or"));
+		state(v, CONDITION_ANY_MAY_FAIL, .count = s.spare,
+		      .on = v->verdict.whole.sound & (g->old.machines | g->new.machines));
 	else
-		add(more(h->why, "; "), "one more failure can stop the volume");
+		state(v, s.needed ? CONDITION_NEEDS : CONDITION_NO_SPARE, .on = s.needed);
 }

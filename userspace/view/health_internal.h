@@ -1,33 +1,56 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What the files share that put the verdict into words. */
+/* What the files share that explain a verdict.  They make no sentence; see phrases.h. */
 #ifndef RAFTBLK_TOOL_HEALTH_INTERNAL_H
 #define RAFTBLK_TOOL_HEALTH_INTERNAL_H
 
-#include "../lib/text.h"
 #include "facts.h"
 #include "health.h"
+#include "phrases.h"
 
-#define LARGE_PACKETS	"whether the network passes large packets (MTU)"
-
-#define add(text, ...)	text_add(text, HEALTH_TEXT, __VA_ARGS__)
+#define CONDITION_ROW(name, words)	CONDITION_##name,
+#define ADVICE_ROW(name, words)		ADVICE_##name,
+enum volume_condition { VOLUME_CONDITIONS(CONDITION_ROW) };
+enum volume_advice { VOLUME_ADVICE(ADVICE_ROW) };
 
 /**
- * struct view - a volume, with its facts and its verdict
- * @name: for commands.  The copies of a pool come up and go down with the pool, so that is its name
+ * struct health_clause - a condition or a piece of advice.  phrases.h shows which fields each has
+ * @phrase: enum volume_condition, or enum volume_advice
+ * @on: a set of members, as in verdict.h
+ * @either: one of them is enough, so {hosts} has "or"
+ * @join: what stands before it in place of the usual separator, or NULL
+ */
+struct health_clause {
+	u32 phrase;
+	u32 on;
+	bool either;
+	u32 count;
+	u64 amount;
+	const char *text;
+	const char *join;
+};
+
+/* More would not fit into HEALTH_TEXT. */
+struct health_clauses {
+	u32 nr;
+	struct health_clause clause[96];
+};
+
+/**
+ * struct view - a volume, with its facts, its verdict and the finding that explains that
  * @now: the time of day
+ * @cause, @grade: those of the whole volume
  */
 struct view {
 	struct nl_volume *vol;
-	const char *name;
+	time_t now;
 	struct raftblk_facts facts;
 	struct raftblk_volume_verdict verdict;
-	time_t now;
+	enum raftblk_cause cause;
+	enum raftblk_grade grade;
+	struct health_clauses conditions;
+	struct health_clauses advice;
 };
 
-/* The name that works on each machine, also where a volume of a pool is not attached */
-#define FULL_NAME(vol)	FORMAT("%s%s%s", (vol)->pool, (vol)->has.pool ? "/" : "", (vol)->name)
-
-/* Sets of members are as in verdict.h. */
 #define for_each_in(i, set)	for (u32 i = 0; i < RAFTBLK_MAX_MEMBERS; i++) if ((set) & (1U << i))
 
 static inline struct nl_member *member(const struct view *v, u32 i)
@@ -39,72 +62,99 @@ static inline struct nl_member *member(const struct view *v, u32 i)
 	return m;
 }
 
-static inline const char *host(const struct view *v, u32 i)
-{
-	return member(v, i)->host;
-}
-
 static inline u32 first_of(u32 set)
 {
 	return __builtin_ctz(set);
 }
 
-/* Begin another part of a sentence. */
-static inline char *more(char *text, const char *separator)
+/* The set with only the first member of @set */
+static inline u32 one_of(u32 set)
 {
-	if (text[0])
-		add(text, "%s", separator);
-	return text;
+	return set & -set;
+}
+
+static inline u32 voters(const struct view *v)
+{
+	return raftblk_facts_flagged(&v->facts, RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW);
+}
+
+static inline u32 troubled(const struct view *v, u32 troubles)
+{
+	return raftblk_facts_troubled(&v->facts, troubles);
 }
 
 /* health.c */
 
-/* "n1, n2 and n3", or with another @word than "and" */
-#define names(v, set, word)	health_add_names((char[HEALTH_TEXT]){ }, v, set, word)
-const char *health_add_names(char *text, const struct view *v, u32 set, const char *word);
+/* Add a clause to the finding.  The fields of struct health_clause follow. */
+#define state(v, ...)	health_add(&(v)->conditions, (struct health_clause){ .phrase = __VA_ARGS__ })
+#define advise(v, ...)	health_add(&(v)->advice, (struct health_clause){ .phrase = __VA_ARGS__ })
+void health_add(struct health_clauses *list, struct health_clause clause);
+
+/* Advise this for the members in @set, unless that is empty. */
+void health_advise_on(struct view *v, enum volume_advice advice, u32 set);
+
+/* Does the finding have this advice for all of @set? */
+bool health_has_advised(const struct view *v, enum volume_advice advice, u32 set);
+
+/* The conditions from number @first on are a list: put @join before it.  Return false if empty. */
+bool health_join_list(struct view *v, u32 first, const char *join);
+
+/* health_members.c: what a member knows of the others */
+
+u32 health_those(const struct view *v, bool (*belongs)(struct nl_member *m));
+u32 health_away(const struct view *v);
 
 /* The set with the leader that only other members hear; or an empty one. */
 u32 health_far_leader(const struct view *v);
 
-/* "no", "one", "two", ... */
-const char *health_number(int n);
+/* State what is wrong with member @i, which answers and is complete; or with each member. */
+void health_state_trouble(struct view *v, u32 i);
+void health_state_members(struct view *v);
 
-/* "n3 away since 12:03, n4 catching up 25%, 3 min left", after @before; or nothing. */
-void health_add_members(char *text, const struct view *v, const char *before);
+/* Refer to the status on member @i, and advise the checks for links that are cut; each once. */
+void health_advise_ask(struct view *v, u32 i);
+void health_advise_cut(struct view *v, u32 set);
 
-/* Refer to the status on member @i, unless @text does so already. */
-void health_add_ask(char *text, const struct view *v, u32 i);
+/* Advise on those of the members in @away whose machines show that they run.  Return them. */
+u32 health_advise_running(struct view *v, u32 away);
 
-/* Advise the checks for links that are cut, unless @text does so already. */
-void health_add_cut(char *text, const struct view *v, u32 set);
+/* How to get the members in @away back.  @either: one of them is enough */
+void health_advise_start(struct view *v, u32 away, bool either);
 
-/* Those of the members in @away whose machines show that they run.  Add what to do about them. */
-u32 health_add_running(char *text, const struct view *v, u32 away);
-
-/* How to get the members in @away back.  @word: "and" if all of them are needed, else "or". */
-void health_add_start(char *text, const struct view *v, u32 away, const char *word);
+/* The same if I/O waits for them, or if it goes on. */
+void health_advise_start_or_rescue(struct view *v, u32 away, bool either);
+void health_advise_start_or_replace(struct view *v, u32 away);
 
 /* What to do about members that answer, but get nothing done. */
-void health_add_checks(char *text, const struct view *v);
+void health_advise_checks(struct view *v);
 
-/* health_self.c: fill in @h->why and @h->next for a verdict with RAFTBLK_GRADE_FAULT. */
-void health_judge_self(struct nl_volume *vol, struct health *h);
+/* health_self.c: a member with RAFTBLK_GRADE_FAULT */
+void health_state_own_fault(struct view *v);
+void health_advise_own_fault(struct view *v);
 
-/* health_client.c: the words on a client if the root has a fault, or makes I/O wait. */
-void health_tell_client_stop(const struct view *v, struct health *h);
-/* The words if I/O goes on, without shards. */
-void health_tell_client(const struct view *v, struct health *h);
+/* health_client.c: the same for a client, and what it says if I/O waits or goes on */
+void health_state_client_fault(struct view *v);
+void health_advise_client_fault(struct view *v);
+void health_state_client_waits(struct view *v);
+void health_advise_client_waits(struct view *v);
+void health_explain_client(struct view *v);
+
 /* What a client knows of members that are not well, and what to do about them. */
-void health_add_holders(const struct view *v, char *text, char *next);
+void health_state_holders(struct view *v);
+void health_advise_holders(struct view *v);
 
-/* health_pool.c: change the words that do not fit the root of a pool, or one of its volumes. */
-void health_tell_pool(const struct view *v, struct health *h);
-/* What becomes of the members in @away, if they do not come back. */
-void health_add_pool_replaces(char *text, const struct view *v, u32 away);
+/* health_pool.c: the first two return false if a pool makes no difference for this fault. */
+bool health_state_pool_fault(struct view *v);
+bool health_advise_pool_fault(struct view *v);
+void health_state_root_waits(struct view *v);
 
-/* health_shards.c: the words for a volume with shards, unless its root makes I/O stop. */
-void health_tell_shards(const struct view *v, struct health *h);
-/* Why shards have too few copies. */
-void health_add_reasons(char *text, const struct view *v);
+/* health_shards.c: a volume with shards, unless its root makes I/O stop */
+void health_explain_shards(struct view *v);
+/* Only why shards have too few copies. */
+void health_explain_copies(struct view *v);
+
+/* phrases.c */
+void health_words_why(const struct view *v, char why[HEALTH_TEXT]);
+void health_words_next(const struct view *v, char next[HEALTH_TEXT]);
 
 #endif /* RAFTBLK_TOOL_HEALTH_INTERNAL_H */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The verdict in words, for a volume with shards. */
+/* The finding on a volume with shards. */
 #include <errno.h>
-#include <inttypes.h>
 #include <string.h>
 
 #include "../../kernel/core/verdict/fate.h"
@@ -18,7 +17,7 @@
  * @cut: those in @away that probably run, so that only the link from here is cut
  */
 struct shards {
-	const struct view *v;
+	struct view *v;
 	const struct raftblk_group_verdict *group;
 	u32 nr;
 	u32 copies;
@@ -40,7 +39,7 @@ static bool serves_others(struct nl_volume *vol, struct nl_member *m,
 	return m->away > NOTICE_MS && g->leader && holder && holder->good && !holder->connected;
 }
 
-static void shards_read(const struct view *v, struct shards *s)
+static void shards_read(struct view *v, struct shards *s)
 {
 	*s = (struct shards){
 		.v = v, .group = &v->verdict.group[1], .nr = v->verdict.shards,
@@ -101,94 +100,108 @@ static u64 failed_on(const struct shards *s, u32 i)
 	return set;
 }
 
-/* Say what is wrong with the first copy here that fails.  Return the shards that have the same. */
-static u64 add_local(const struct shards *s, u64 failed, char *text, char *next)
+static void explain_stopped(struct view *v, struct nl_copy *copy, u64 shards)
 {
-	struct nl_copy *first = local_copy(s, &s->group[__builtin_ctzll(failed)]);
-	const char *name = s->v->name;
-	bool old = has_old_copy(s, &s->group[__builtin_ctzll(failed)]);
-	s64 fault = first ? observe_shard_error(first) : 0;
+	s64 error = observe_shard_error(copy);
+
+	state(v, error == -EUCLEAN ? CONDITION_COPY_INCONSISTENT : CONDITION_COPY_STOPPED,
+	      .amount = shards, .text = strerror(-error));
+	advise(v, error == -ENOSPC ? ADVICE_MAKE_ROOM :
+	       error == -EUCLEAN ? ADVICE_KEEP_COPY : ADVICE_CHECK, .text = copy->path);
+	advise(v, ADVICE_RESTART);
+}
+
+static s64 error_here(const struct shards *s, const struct raftblk_group_verdict *g)
+{
+	return local_copy(s, g) ? observe_shard_error(local_copy(s, g)) : 0;
+}
+
+/* Say what is wrong with the first copy here that fails.  Return the shards that have the same. */
+static u64 explain_local(const struct shards *s, u64 failed)
+{
+	const struct raftblk_group_verdict *first = &s->group[__builtin_ctzll(failed)];
+	struct nl_copy *copy = local_copy(s, first);
+	bool old = has_old_copy(s, first);
 	u64 same = 0;
 
 	for_each_group(g, s)
-		if (!local_copy(s, g) == !first &&
-		    observe_shard_error(&whole_group(s->v->vol, g->shard)->copy) == fault &&
+		if (!local_copy(s, g) == !copy && error_here(s, g) == error_here(s, first) &&
 		    has_old_copy(s, g) == old)
 			same |= failed & shard_bit(g->shard);
-	add(more(text, ", "), "this machine's copy of %s ", SHARDS_TEXT(same));
-	if (!first) {
-		add(text, "is not up");
-		add(more(next, "; "), "run 'raftblk up %s'; if the copy is lost, run 'raftblk balance %s' "
-		    "on the other machines", name, name);
-	} else if (fault) {
-		add(text, "has stopped (%s)", fault == -EUCLEAN ? "it is inconsistent" : strerror(-fault));
-		add(more(next, "; "), "%s %s, then run 'raftblk down %s' and 'raftblk up %s'",
-		    fault == -ENOSPC ? "make room for" : fault == -EUCLEAN ? "keep a copy of" : "check",
-		    first->path, name, name);
+	if (!copy) {
+		state(s->v, CONDITION_COPY_DOWN, .amount = same);
+		advise(s->v, ADVICE_UP_COPY);
+	} else if (error_here(s, first)) {
+		explain_stopped(s->v, copy, same);
 	} else if (old) {
-		add(text, "is an old one");	/* add_balance() has the advice */
+		state(s->v, CONDITION_COPY_OLD, .amount = same);	/* see advise_balance() */
 	} else {
-		add(text, "does not keep up");
-		add(more(next, "; "), "check the disk of %s; dmesg may say more", first->path);
+		state(s->v, CONDITION_COPY_SLOW, .amount = same);
+		advise(s->v, ADVICE_CHECK_COPY_DISK, .text = copy->path);
 	}
 	return same;
 }
 
 /* What is wrong with the copies on machine @i, which answers? */
-static void add_machine(const struct shards *s, u32 i, char *text, char *next)
+static void explain_machine(const struct shards *s, u32 i)
 {
 	u64 failed = failed_on(s, i), behind = 0, cut = 0;
-	const char *name = host(s->v, i);
+	struct view *v = s->v;
+	u32 it = 1U << i;
 
 	for_each_group(g, s) {
-		behind |= g->behind & (1U << i) ? shard_bit(g->shard) : 0;
-		cut |= (g->cut | (g->unreached & ~s->self)) & (1U << i) ? shard_bit(g->shard) : 0;
+		behind |= g->behind & it ? shard_bit(g->shard) : 0;
+		cut |= (g->cut | (g->unreached & ~s->self)) & it ? shard_bit(g->shard) : 0;
 	}
-	while (failed && s->self & (1U << i))
-		failed &= ~add_local(s, failed, text, next);
+	while (failed && s->self & it)
+		failed &= ~explain_local(s, failed);
 	if (failed) {
-		add(more(text, ", "), "the copy of %s on %s does not work", SHARDS_TEXT(failed), name);
-		health_add_ask(next, s->v, i);
+		state(v, CONDITION_COPY_FAILS, .on = it, .amount = failed);
+		health_advise_ask(v, i);
 	}
 	if (behind)
-		add(more(text, ", "), "%s catching up on %s", name, SHARDS_TEXT(behind));
-	if (cut)
-		add(more(text, ", "), "this machine does not reach %s on %s", SHARDS_TEXT(cut), name);
-	if (cut && !strstr(next, "firewall"))
-		health_add_cut(next, s->v, 1U << i);
+		state(v, CONDITION_COPY_BEHIND, .on = it, .amount = behind);
+	if (!cut)
+		return;
+	state(v, CONDITION_COPY_UNREACHED, .on = it, .amount = cut);
+	/* These two send the user to the firewall as well. */
+	if (!health_has_advised(v, ADVICE_UP_THERE, 0) &&
+	    !health_has_advised(v, ADVICE_CHECK_ROUTES, 0))
+		health_advise_cut(v, it);
 }
 
-static void add_reasons(const struct shards *s, char *text, char *next)
+static void explain_copies(const struct shards *s)
 {
-	const struct view *v = s->v;
+	struct view *v = s->v;
 	bool strays = false;
 
 	if (member_is_client(v->vol)) {
-		health_add_holders(v, text, next);
+		health_state_holders(v);
+		health_advise_holders(v);
 	} else {
-		health_add_members(text, v, ", ");
-		health_add_start(next, v, s->away & ~s->cut, "and");
-		health_add_cut(next, v, s->cut);
-		health_add_checks(next, v);
+		health_state_members(v);
+		health_advise_start(v, s->away & ~s->cut, false);
+		health_advise_cut(v, s->cut);
+		health_advise_checks(v);
 	}
 	for_each_in(i, raftblk_facts_all(&v->facts) & ~s->away)
-		add_machine(s, i, text, next);
+		explain_machine(s, i);
 	for_each_group(g, s)
 		strays |= g->strays;
 	if (strays)
-		add(more(text, ", "), "a machine with copies was removed");
+		state(v, CONDITION_COPY_STRAYS);
 }
 
-void health_add_reasons(char *text, const struct view *v)
+void health_explain_copies(struct view *v)
 {
 	struct shards s;
 
 	shards_read(v, &s);
-	add_reasons(&s, text, (char[HEALTH_TEXT]){ });
+	explain_copies(&s);
 }
 
-/* "2 of 12 shards have 1 of 3 copies, and 4 have 2", or that all have enough */
-static void add_copies(char *text, const struct shards *s)
+/* How many shards have how many copies, or that all have enough */
+static void state_copies(const struct shards *s)
 {
 	bool all = true;
 
@@ -197,32 +210,33 @@ static void add_copies(char *text, const struct shards *s)
 
 		for_each_group(g, s)
 			nr += g->copies == copies;
-		if (nr && all)
-			add(text, "%u of %u shards %s %u of %u copies", nr, s->nr, nr > 1 ? "have" : "has",
-			    copies, s->copies);
-		else if (nr)
-			add(text, ", and %u %s %u", nr, nr > 1 ? "have" : "has", copies);
+		if (nr)
+			state(s->v, all ? CONDITION_FEW_COPIES : CONDITION_FEW_COPIES_TOO,
+			      .count = nr, .amount = copies);
 		all &= !nr;
 	}
 	if (all)
-		add(text, "each of %u shards has %u cop%s", s->nr, s->copies, s->copies > 1 ? "ies" : "y");
+		state(s->v, CONDITION_ALL_COPIES, .count = s->copies);
 }
 
-static void add_survival(const struct shards *s, struct health *h)
+static void state_survival(const struct shards *s)
 {
 	struct raftblk_survival left = s->v->verdict.survival;
+	struct view *v = s->v;
 
-	if (left.spare > 0)
-		add(h->why, "; the volume survives any %d machine%s", left.spare, left.spare > 1 ? "s" : "");
-	else if (left.needed)
-		add(h->why, "; I/O stops if %s fails%s", names(s->v, left.needed, "or"),
-		    s->away ? " too" : "");
-	else
-		add(h->why, "; one more failure can stop the volume");
-	if (left.spare == 1 && left.survived)
-		add(h->why, ", and %u of the %u pairs", left.survived, left.sets);
-	else if (left.spare > 1 && left.survived)
-		add(h->why, ", and %u of the %u sets of %d", left.survived, left.sets, left.spare + 1);
+	if (left.spare <= 0) {
+		state(v, left.needed ? CONDITION_NEEDS : CONDITION_NO_SPARE, .on = left.needed);
+		if (left.needed && s->away)
+			state(v, CONDITION_TOO);
+		return;
+	}
+	state(v, CONDITION_SURVIVES, .count = left.spare);
+	if (!left.survived)
+		return;
+	state(v, left.spare == 1 ? CONDITION_SURVIVES_PAIRS : CONDITION_SURVIVES_SETS,
+	      .count = left.survived, .amount = left.sets);
+	if (left.spare > 1)
+		state(v, CONDITION_SET_SIZE, .count = left.spare + 1);
 }
 
 /* ---- where copies belong ---- */
@@ -254,73 +268,63 @@ static u32 takers(const struct shards *s)
 }
 
 /* A machine can be removed only when its copies have other places. */
-static void add_gone(const struct shards *s, char *next)
+static void advise_gone(const struct shards *s)
 {
-	const struct view *v = s->v;
-	u32 gone = first_of(s->away);
+	enum volume_advice advice = ADVICE_REMOVE;
 
-	add(next, "; if it is gone for good, ");
-	if (copies_on(s, gone) && v->facts.nr <= s->copies)
-		add(next, "add a machine with 'raftblk member add %s', and then ", v->name);
-	else if (copies_on(s, gone))
-		add(next, "run 'raftblk balance %s' on the other machines, and then ", v->name);
-	add(next, "run 'raftblk member remove %s %" PRIu64 "'", v->name, member(v, gone)->id);
+	if (copies_on(s, first_of(s->away)))
+		advice = s->v->facts.nr <= s->copies ? ADVICE_ADD_FIRST : ADVICE_BALANCE_FIRST;
+	advise(s->v, ADVICE_IF_GONE, .on = s->away);
+	advise(s->v, advice, .on = s->away);
 }
 
-static void add_balance(const struct shards *s, char *next)
+static void advise_balance(const struct shards *s)
 {
-	const struct view *v = s->v;
+	struct view *v = s->v;
 	u32 machines = v->facts.nr, take = takers(s);
 	bool untidy = false;
-	u64 removed = 0;
+	u64 old = 0;
 
 	for_each_group(g, s) {
-		removed |= has_old_copy(s, g) ? shard_bit(g->shard) : 0;
+		old |= has_old_copy(s, g) ? shard_bit(g->shard) : 0;
 		untidy |= g->strays || (hweight32(g->holders) > s->copies && !g->behind);
 	}
 	if (hweight32(s->away) == 1 && !s->cut)
-		add_gone(s, next);
+		advise_gone(s);
 	if (take)
-		add(more(next, "; "), "run 'raftblk balance %s' on %s", v->name, names(v, take, "and"));
-	else if (untidy && !removed)
-		add(more(next, "; "), "run 'raftblk balance %s'", v->name);
+		advise(v, ADVICE_BALANCE_THERE, .on = take);
+	else if (untidy && !old)
+		advise(v, ADVICE_BALANCE);
 	if (machines < s->copies)
-		add(more(next, "; "), "add %s more machine%s with 'raftblk member add %s'",
-		    health_number(s->copies - machines), s->copies - machines > 1 ? "s" : "", v->name);
-	if (removed)
-		add(more(next, "; "), "run 'raftblk balance %s' here, to free the space of the old copy of %s, "
-		    "unless a rescue has left that behind",
-		    v->name, SHARDS_TEXT(removed));
+		advise(v, ADVICE_ADD_MACHINES, .count = s->copies - machines);
+	if (old)
+		advise(v, ADVICE_BALANCE_TO_FREE, .amount = old);
 }
 
-/* ---- the sentence ---- */
+/* ---- the finding ---- */
 
-static void add_waiting(const struct shards *s, struct health *h)
+static void state_waits(const struct shards *s)
 {
+	enum volume_condition condition = CONDITION_SHARD_NO_MAJORITY;
 	bool unheard = true, unreached = true;
 	u64 set = 0;
 
 	for_each_group(g, s) {
-		if (g->cause != h->verdict.cause)
+		if (g->cause != s->v->cause)
 			continue;
 		set |= shard_bit(g->shard);
 		unheard &= !g->holders && !g->strays;
 		unreached &= !!(g->unreached & ~s->self);
 	}
-	if (unreached) {
-		add(h->why, "this machine reaches a majority, but no leader in %s, and I/O may wait",
-		    SHARDS_TEXT(set));
-		return;
-	}
-	if (unheard)
-		add(h->why, "no copy of %s has answered", SHARDS_TEXT(set));
-	else if (h->verdict.cause == RAFTBLK_CAUSE_ELECTING)
-		add(h->why, "there is no leader yet in %s", SHARDS_TEXT(set));
-	else if (h->verdict.cause == RAFTBLK_CAUSE_NO_LEADER)
-		add(h->why, "no leader gets elected in %s", SHARDS_TEXT(set));
-	else
-		add(h->why, "there is no majority of good copies in %s", SHARDS_TEXT(set));
-	add(h->why, ", and I/O waits");
+	if (unreached)
+		condition = CONDITION_SHARD_UNREACHED;
+	else if (unheard)
+		condition = CONDITION_SHARD_SILENT;
+	else if (s->v->cause == RAFTBLK_CAUSE_ELECTING)
+		condition = CONDITION_SHARD_ELECTING;
+	else if (s->v->cause == RAFTBLK_CAUSE_NO_LEADER)
+		condition = CONDITION_SHARD_NO_LEADER;
+	state(s->v, condition, .amount = set);
 }
 
 /* The shards that have no majority without the machines that are really away. */
@@ -335,50 +339,44 @@ static u64 without_majority(const struct shards *s)
 }
 
 /* The root has a majority, so the shards in @stopped can be rescued in place, one by one. */
-static void add_rescue(const struct shards *s, u64 stopped, char *next)
+static void advise_rescue(const struct shards *s, u64 stopped)
 {
 	u32 keepers = 0;
 
-	add(next, "; if %s gone for good, ", hweight32(s->away) > 1 ? "they are" : "it is");
+	advise(s->v, ADVICE_IF_GONE, .on = s->away);
 	for_each_group(g, s) {
 		if (!(stopped & shard_bit(g->shard)))
 			continue;
 		if (g->holders & s->self && local_copy(s, g)) {
-			add(next, "run 'raftblk rescue %s'", local_copy(s, g)->path);
+			advise(s->v, ADVICE_RESCUE_SHARD, .text = local_copy(s, g)->path);
 			return;
 		}
 		keepers |= g->holders & ~s->away & ~s->self;
 	}
-	if (keepers)
-		add(next, "'raftblk status %s' on %s says how to rescue the shard", s->v->name,
-		    host(s->v, first_of(keepers)));
-	else
-		add(next, "'raftblk help rescue' says what to do");
+	advise(s->v, keepers ? ADVICE_RESCUE_SHARD_THERE : ADVICE_HELP_RESCUE, .on = one_of(keepers));
 }
 
-void health_tell_shards(const struct view *v, struct health *h)
+void health_explain_shards(struct view *v)
 {
-	bool waits = h->verdict.grade >= RAFTBLK_GRADE_ELECTING, client = member_is_client(v->vol);
-	char reasons[HEALTH_TEXT] = "";
+	bool waits = v->grade >= RAFTBLK_GRADE_ELECTING, client = member_is_client(v->vol);
+	bool stopped = v->grade == RAFTBLK_GRADE_STOPPED;
 	struct shards s;
+	u32 first;
 
 	shards_read(v, &s);
 	if (waits)
-		add_waiting(&s, h);
+		state_waits(&s);
 	else
-		add_copies(more(h->why, "; "), &s);
-	add_reasons(&s, reasons, h->next);
-	if (reasons[0])
-		add(h->why, ": %s", reasons);
+		state_copies(&s);
+	first = v->conditions.nr;
+	explain_copies(&s);
+	health_join_list(v, first, ": ");
 	if (!waits)
-		add_survival(&s, h);
+		state_survival(&s);
 	if (!waits && !client)
-		add_balance(&s, h->next);
-	if (h->verdict.grade == RAFTBLK_GRADE_STOPPED && s.away && without_majority(&s) && !client)
-		add_rescue(&s, without_majority(&s), h->next);
-	if (h->next[0] || !(h->verdict.grade == RAFTBLK_GRADE_STOPPED ||
-			    h->verdict.cause == RAFTBLK_CAUSE_FEW_COPIES))
-		return;
-	add(h->next, "'raftblk status %s --shards' on %s says more", v->name,
-	    client ? "a member" : "the other machines");
+		advise_balance(&s);
+	if (stopped && s.away && without_majority(&s) && !client)
+		advise_rescue(&s, without_majority(&s));
+	if (!v->advice.nr && (stopped || v->cause == RAFTBLK_CAUSE_FEW_COPIES))
+		advise(v, client ? ADVICE_ASK_MEMBER_SHARDS : ADVICE_ASK_OTHERS_SHARDS);
 }

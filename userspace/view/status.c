@@ -57,11 +57,8 @@ enum raftblk_grade status_complete(struct nl_volume *vol)
 	if (service)
 		field_set_text(vol, service, service);
 	health_judge(vol, time(NULL), &health);
-	field_set_text(vol, state, health_states[health.verdict.grade].name);
-	field_set_text(vol, cause, health_cause(health.verdict.cause));
+	health_store(vol, health.verdict.cause, health.why, health.next);
 	field_set(vol, spare, health.verdict.spare);
-	field_set_text(vol, why, health.why);
-	field_set_text(vol, next, health.next);
 	return health.verdict.grade;
 }
 
@@ -228,7 +225,7 @@ static void show_hints(struct nl_volume *vol)
 	if (hangs)
 		hint("The disk %s has not answered for %" PRIu64 " s. What is shown here may be just as "
 		     "old.", hangs, silent / 1000);
-	if (strcmp(vol->cause, health_cause(RAFTBLK_CAUSE_NO_COPY)))
+	if (health_stored_cause(vol) != RAFTBLK_CAUSE_NO_COPY)
 		show_behind(vol);
 	/* Without a leader, nobody sends the entries.  The first line says what to do. */
 	if (vol->quorum && vol->proof >= RAFTBLK_INDEX_MAX)

@@ -98,7 +98,7 @@ static void add_lv(const u8 *uuid, const char *path)
 }
 
 /* The copy of db on this machine, as the module has it */
-static void add_up(const char *state, const char *cause, const char *why)
+static void add_up(enum raftblk_cause cause, const char *why)
 {
 	struct nl_volume *vol = spec_append(&r->pool.up, &spec_set_volume);
 	char uuid[37];
@@ -106,9 +106,7 @@ static void add_up(const char *state, const char *cause, const char *why)
 	field_set_text(vol, name, "db");
 	field_set_text(vol, pool, "tank");
 	field_set_text(vol, uuid, format_uuid(db->uuid, uuid));
-	field_set_text(vol, state, state);
-	field_set_text(vol, cause, cause);
-	field_set_text(vol, why, why);
+	health_store(vol, cause, why, "");
 	field_set(vol, bare, true);
 }
 
@@ -118,10 +116,7 @@ static void judge_report(void)
 	struct health h;
 
 	health_judge(root, 0, &h);
-	field_set_text(root, state, health_states[h.verdict.grade].name);
-	field_set_text(root, cause, health_cause(h.verdict.cause));
-	field_set_text(root, why, h.why);
-	field_set_text(root, next, h.next);
+	health_store(root, h.verdict.cause, h.why, h.next);
 	report_judge(r);
 }
 
@@ -316,7 +311,7 @@ static void test_full(void)
 	db->place[1].own = db->place[2].own = OWN_BROKEN;
 	says("most copies are full", "tank STOPPED: ", "because its thin pool is full",
 	     "make room in the thin pool of n2 and n3", "!fstrim", "!rescue", "!check the disk");
-	add_up("fault", "failed", "this member has stopped");
+	add_up(RAFTBLK_CAUSE_FAILED, "this member has stopped");
 	says("and the one here", "tank FAULT: ", "1 of 1 volume has stopped");
 }
 
@@ -399,7 +394,7 @@ static void test_here(void)
 	     "'raftblk up tank'");
 
 	begin(3);
-	add_up("degraded", "lost-blocks", "blocks are missing");
+	add_up(RAFTBLK_CAUSE_LOST_BLOCKS, "blocks are missing");
 	field_set(r->pool.up, quorum, true);
 	says("the module knows more", "tank DEGRADED: db: blocks are missing");
 }
@@ -407,7 +402,7 @@ static void test_here(void)
 static void test_dead_device(void)
 {
 	begin(3);
-	add_up("fault", "removed", "it has left");
+	add_up(RAFTBLK_CAUSE_REMOVED, "it has left");
 	field_set(r->pool.up, removed, true);
 	says("a bare copy has left", "tank OK: 3 machines");
 	field_set(r->pool.up, bare, false);
@@ -423,7 +418,7 @@ static void test_dead_device(void)
 static void without_catalog(int err)
 {
 	begin(3);
-	add_up("ok", "none", "");
+	add_up(RAFTBLK_CAUSE_NONE, "");
 	r->pool.catalog->nr = 0;
 	r->facts.unread = err;
 }
@@ -450,12 +445,12 @@ static void test_unread(void)
 static void test_service(void)
 {
 	begin(3);
-	add_up("ok", "none", "");
+	add_up(RAFTBLK_CAUSE_NONE, "");
 	field_set(r->pool.up, owner_ready, true);
 	field_set(r->pool.up, owner_holds, true);
 	says("a service has no standby", "tank OK", "no other machine could take the service");
 	begin(3);
-	add_up("ok", "none", "");
+	add_up(RAFTBLK_CAUSE_NONE, "");
 	field_set_text(r->pool.up, service, "waits");
 	field_set_text(r->pool.up, client_name, "n1");
 	field_set(r->pool.up, bare, false);
@@ -464,7 +459,7 @@ static void test_service(void)
 	says("a standby without a copy needs the upgrade", "tank OK", "'raftblk upgrade tank'");
 	begin(3);
 	goes_away(3, MINUTE);
-	add_up("degraded", "no-service", "");
+	add_up(RAFTBLK_CAUSE_NO_SERVICE, "");
 	says("a lost machine does not hide a lost service", "tank DEGRADED", "the service runs nowhere");
 }
 
