@@ -12,13 +12,14 @@
 #   lvm      the only door to LVM: listing and changing logical volumes
 #   view     status, health, metrics, top
 #   cluster  bringing a member up, and requests to the leader
-#   shard    volumes with shards: logical volumes, and where the copies go
+#   site     a root and its logical volumes on this machine; taking down and wiping any kind
+#   shard    volumes with shards: where the copies go
 #   backup   snapshots of a copy, and chains of qcow2 files
 #   pool     pools: the catalog, thin volumes, and what tend decides and does
 #   cmd      the command line: each verb with its options and its help
 # dist has the other files that are installed, gen the generators, csi the driver for Kubernetes,
 # and proxmox the plugin for Proxmox VE.  preload has a library that the tool contains, and loads into LVM.
-FOLDERS := port lib module disk service lvm view cluster shard backup pool cmd
+FOLDERS := port lib module disk service lvm view cluster site shard backup pool cmd
 
 O ?= $(abspath ../build)
 OUT := $(O)/userspace

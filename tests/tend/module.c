@@ -3,7 +3,7 @@
 #include "../../userspace/cluster/member.h"
 #include "../../userspace/module/command.h"
 #include "../../userspace/module/message.h"
-#include "../../userspace/shard/down.h"
+#include "../../userspace/site/down.h"
 #include "snapshots.h"
 
 #define NO_MINOR	63

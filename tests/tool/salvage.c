@@ -7,8 +7,8 @@
 #include <stdio.h>
 
 #include "../../userspace/disk/remains.h"
-#include "../../userspace/shard/lvm.h"
 #include "../../userspace/shard/rescue.h"
+#include "../../userspace/site/lvm.h"
 
 static int freed;
 

@@ -22,6 +22,7 @@
 #include "../module/node.h"
 #include "../module/observe.h"
 #include "../pool/admin.h"
+#include "../shard/balance.h"
 #include "adopt.h"
 #include "args.h"
 #include "given_token.h"
@@ -254,7 +255,7 @@ static int join_with_group(struct target *t, struct joiner *j)
 {
 	const struct root_join q = {
 		.vg = j->a->opt[OPT_VG], .layout = &j->join.layout, .wait = !j->a->opt[OPT_NO_WAIT],
-		.enrol = join_device, .data = j,
+		.take_share = balance_after_join, .enrol = join_device, .data = j,
 	};
 	confirm_fn *confirm = j->a->opt[OPT_YES] ? confirm_unasked : confirm_name;
 	bool replaces = j->a->opt[OPT_REPLACE];

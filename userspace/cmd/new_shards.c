@@ -7,7 +7,8 @@
 #include "../lib/size.h"
 #include "../module/features.h"
 #include "../module/volume.h"
-#include "../shard/form.h"
+#include "../shard/census.h"
+#include "../site/form.h"
 #include "new_shards.h"
 
 #define COPIES_DEFAULT	3
@@ -83,6 +84,6 @@ int create_shards(struct target *t, const struct args *a, const struct raftblk_s
 			    "shards; restart this machine");
 	ret = form_volume(t->nl, a->opt[OPT_VG], s, req) ?: target_require(t) ?: show_formed(t, s);
 	if (!ret && (!a->opt[OPT_NO_WAIT] || a->opt[OPT_SHARED]))
-		ret = form_await_leaders(t->nl, s->name);
+		ret = census_await_leaders(t->nl, s->name);
 	return ret || !a->opt[OPT_SHARED] ? ret : target_refresh(t) ?: access_share(t, true);
 }

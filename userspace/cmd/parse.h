@@ -4,7 +4,7 @@
 #define RAFTBLK_TOOL_PARSE_H
 
 #include "../pool/pool.h"
-#include "../shard/down.h"
+#include "../site/down.h"
 #include "args.h"
 
 /* Refuse a malformed node id, which takes no module.  @text may be a name, or NULL. */

@@ -12,7 +12,7 @@
 #include "../lib/random.h"
 #include "../lvm/damage.h"
 #include "../service/fstab.h"
-#include "../shard/lvm.h"
+#include "../site/lvm.h"
 #include "args.h"
 #include "verbs.h"
 

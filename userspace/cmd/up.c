@@ -26,7 +26,7 @@
 #include "../module/volume.h"
 #include "../pool/admin.h"
 #include "../shard/admin.h"
-#include "../shard/site.h"
+#include "../site/site.h"
 #include "args.h"
 #include "verbs.h"
 

@@ -342,3 +342,18 @@ int find_forget_writers(const struct device *dev, const struct find *f, u64 *epo
 	       fail(REFUSED(DAMAGED), "%s: its log cannot be continued: %s. Check the disk, and run this "
 		    "command again", dev->path, strerror(-err));
 }
+
+/* As a rule, the last thing that a copy stores is the configuration in which it leaves. */
+bool find_was_removed(const struct find *f)
+{
+	const struct raftblk_config *config = find_members(f);
+	int slot = raftblk_config_find(config, f->super.node_id);
+
+	return slot < 0 || config->member[slot].flags == RAFTBLK_MEMBER_OLD;
+}
+
+/* A copy gets its vote when it has caught up. */
+bool find_was_arriving(const struct find *f)
+{
+	return !raftblk_config_votes(find_members(f), f->super.node_id);
+}

@@ -121,4 +121,13 @@ static inline bool find_is_suspect(const struct find *f)
 	return f->super.compat & RAFTBLK_SUSPECT;
 }
 
+/* As far as the copy knows: has it been removed, or has it never caught up? */
+bool find_was_removed(const struct find *f);
+bool find_was_arriving(const struct find *f);
+
+static inline bool find_has_vote(const struct find *f)
+{
+	return !find_was_removed(f) && !find_was_arriving(f);
+}
+
 #endif /* RAFTBLK_TOOL_RESCUE_H */

@@ -11,8 +11,9 @@
 #include "../cluster/verify.h"
 #include "../disk/layout.h"
 #include "../lib/confirm.h"
-#include "../shard/down.h"
-#include "../shard/wipe.h"
+#include "../site/down.h"
+#include "../site/site.h"
+#include "../site/wipe.h"
 #include "choose.h"
 #include "orders.h"
 #include "pool.h"
@@ -151,13 +152,14 @@ int pool_create(struct nl *nl, const char *vg, struct raftblk_super *s);
 /**
  * struct root_join - how this machine joins a pool, or a volume with shards
  * @layout: of the root
- * @wait: with shards, take this machine's share now
+ * @take_share: with shards, it gets @wait when the root is up
  * @enrol: gets @data; formats the root's device, and has the cluster add the member
  */
 struct root_join {
 	const char *vg;
 	const struct layout_request *layout;
 	bool wait;
+	int (*take_share)(struct site *site, bool wait);
 	int (*enrol)(const struct device *dev, void *data);
 	void *data;
 };

@@ -10,9 +10,8 @@
 #include "../lib/signals.h"
 #include "../lib/size.h"
 #include "../lib/systemd.h"
-#include "../shard/balance.h"
-#include "../shard/form.h"
-#include "../shard/lvm.h"
+#include "../site/form.h"
+#include "../site/lvm.h"
 #include "admin.h"
 #include "rescue_lvm.h"
 #include "tend.h"
@@ -96,20 +95,13 @@ static int make_root(struct site *site, const struct raftblk_super *s, const str
 	return ret;
 }
 
-static int take_share(struct site *site, bool wait)
+static int settle_in(struct site *site, const struct root_join *q)
 {
 	const char *name = site->root.name;
 
-	if (raftblk_super_is_pool(&site->root))
-		return member_wait_joined(site->nl, VOLUME_GROUP(name)) ?:
-		       pool_welcome(site->nl, name);
-	if (!wait) {
-		printf("It has no copies yet; 'raftblk balance %s' takes its share.\n", name);
-		return EXIT_OK;
-	}
-	printf("It now takes its share. If that is interrupted, run 'raftblk balance %s'.\n", name);
-	fflush(stdout);
-	return member_wait_joined(site->nl, VOLUME_GROUP(name)) ?: balance_run(site, 0);
+	if (!raftblk_super_is_pool(&site->root))
+		return q->take_share(site, q->wait);
+	return member_wait_joined(site->nl, VOLUME_GROUP(name)) ?: pool_welcome(site->nl, name);
 }
 
 int root_join(struct nl *nl, const struct raftblk_super *s, const struct root_join *q)
@@ -122,7 +114,7 @@ int root_join(struct nl *nl, const struct raftblk_super *s, const struct root_jo
 	      lvm_check_room(&site.lvm, layout_bytes(q->layout), "the root of the volume");
 	if (!ret) {
 		site_lock(&site, true);
-		ret = make_root(&site, s, q) ?: take_share(&site, q->wait);
+		ret = make_root(&site, s, q) ?: settle_in(&site, q);
 	}
 	site_close(&site);
 	return ret;

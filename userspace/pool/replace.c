@@ -15,7 +15,7 @@
 #include "../lib/signals.h"
 #include "../lib/text.h"
 #include "../module/observe.h"
-#include "../shard/lvm.h"
+#include "../site/lvm.h"
 #include "admin.h"
 #include "devices.h"
 #include "fence.h"

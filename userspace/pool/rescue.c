@@ -22,7 +22,6 @@
 #include "../lib/random.h"
 #include "../module/command.h"
 #include "../module/volume.h"
-#include "../shard/rescue.h"
 #include "devices.h"
 #include "rescue.h"
 #include "store.h"
@@ -80,7 +79,7 @@ const char *rescue_flaw(const struct lv *lv, const struct find *f)
 		return "its data is a mixture of old and new";
 	if (find_has_cost(f))
 		return "its metadata is damaged";
-	return salvage_copy_votes(f) ? NULL : "it was still being filled, or has been replaced";
+	return find_has_vote(f) ? NULL : "it was still being filled, or has been replaced";
 }
 
 static int refuse_name(const struct pool *p, const char *path, const char *name)

@@ -8,7 +8,7 @@
 #include "../lib/error.h"
 #include "../lib/random.h"
 #include "../lib/size.h"
-#include "../shard/lvm.h"
+#include "../site/lvm.h"
 #include "thin.h"
 #include "usage.h"
 

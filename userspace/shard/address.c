@@ -14,8 +14,8 @@
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "../module/node.h"
+#include "../site/site.h"
 #include "admin.h"
-#include "site.h"
 
 static int check_places(const struct raftblk_config *c)
 {

@@ -343,6 +343,19 @@ int balance_run(struct site *site, u32 drain)
 	return ret ?: census_check_whole(site->root.name, &m.now);
 }
 
+int balance_after_join(struct site *site, bool wait)
+{
+	const char *name = site->root.name;
+
+	if (!wait) {
+		printf("It has no copies yet; 'raftblk balance %s' takes its share.\n", name);
+		return EXIT_OK;
+	}
+	printf("It now takes its share. If that is interrupted, run 'raftblk balance %s'.\n", name);
+	fflush(stdout);
+	return member_wait_joined(site->nl, VOLUME_GROUP(name)) ?: balance_run(site, 0);
+}
+
 int balance_show(struct site *site, u32 drain)
 {
 	struct mover m = { .site = site, .drain = drain };

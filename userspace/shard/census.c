@@ -3,6 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "../cluster/wait.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
@@ -160,4 +161,16 @@ void census_tell_failed(const char *volume, const struct placement *p, const str
 			fail(0, "%s has not finished its part; 'journalctl -u raftblk-tend@%s' there "
 			     "says why", m->host, volume);
 	}
+}
+
+int census_await_leaders(struct nl *nl, const char *name)
+{
+	struct placement p;
+	int ret = member_wait_leader(nl, name) ?: census_settled(nl, name, &p);
+
+	for (u32 shard = 1; !ret && shard <= p.shards; shard++)
+		if (!shard_leader(&p.shard[shard]))
+			ret = fail(EXIT_TIMEOUT, "%s is up, but shard %u has no leader yet; 'raftblk status "
+				   "%s' shows why", name, shard, name);
+	return ret;
 }

@@ -19,6 +19,9 @@ int census_settled(struct nl *nl, const char *volume, struct placement *p);
 /* The same, but do not wait again for the shards that are in trouble in @p, which may be zeros. */
 int census_again(struct nl *nl, const char *volume, struct placement *p);
 
+/* Wait until the root and each shard have a leader. */
+int census_await_leaders(struct nl *nl, const char *name);
+
 /* Refuse if there is a shard of which nothing is known. */
 int census_check_whole(const char *volume, const struct placement *p);
 

@@ -4,8 +4,8 @@
 #define RAFTBLK_TOOL_FATE_H
 
 #include "../../kernel/core/verdict/fate.h"
+#include "../site/site.h"
 #include "plan.h"
-#include "site.h"
 
 /* Observe the copy of @shard, whose holders are in @s.  Ask the leader if the rule needs that. */
 enum raftblk_fate fate_find(struct site *site, const struct shard *s, u32 shard);

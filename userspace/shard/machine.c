@@ -5,7 +5,6 @@
 #include "../disk/format.h"
 #include "../disk/home.h"
 #include "../lib/error.h"
-#include "../module/observe.h"
 #include "../module/shard.h"
 #include "../module/volume.h"
 #include "census.h"
@@ -99,45 +98,4 @@ int machine_move(struct nl *nl, struct nl_volume *vol, u32 id, const struct raft
 	for (u32 shard = 1; !ret && shard <= p.shards; shard++)
 		ret = move_copy(nl, name, shard, &p.shard[shard], id, addr);
 	return ret;
-}
-
-/* By what this machine has last heard: has the shard a majority, but only with this machine? */
-static bool seems_needed(const struct shard *s, u32 machine)
-{
-	u32 voters = 0, others = 0;
-
-	for (const struct holder *h = s->holder; h < s->holder + s->nr; h++) {
-		voters += !h->arrives;
-		others += !h->arrives && h->good && h->machine != machine;
-	}
-	return others == voters / 2;
-}
-
-/* The leader knows best, and sees to it that two machines do not go at the same time. */
-static bool copy_is_needed(struct nl *nl, struct nl_volume *vol, u32 shard, struct nl_volume *copy)
-{
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = copy->node_id };
-	const char *name = vol->name;
-	struct placement p;
-	int err;
-
-	if (!copy->quorum || !own_is(copy, RUNNING))
-		return false;
-	err = ask_change(nl, SHARD_GROUP(name, shard), &c);
-	if (!err || err == -EHOSTDOWN)
-		return err;
-	return !census_take(nl, name, &p) && seems_needed(&p.shard[shard], vol->node_id);
-}
-
-bool machine_is_needed(struct nl *nl, struct nl_volume *vol)
-{
-	bool needed = false;
-
-	for (u32 shard = 1; shard <= vol->shards && !needed; shard++) {
-		struct nl_volume *copy __put = NULL;
-
-		needed = !shard_copy(nl, vol->name, shard, &copy) &&
-			 copy_is_needed(nl, vol, shard, copy);
-	}
-	return needed;
 }

@@ -12,9 +12,6 @@ int machine_check_removal(struct nl *nl, struct nl_volume *vol, u32 id);
 /* Tell each shard with a copy on that machine its new address.  Return an exit code. */
 int machine_move(struct nl *nl, struct nl_volume *vol, u32 id, const struct raftblk_addr *addr);
 
-/* Would a shard that somebody writes to lose its majority without this machine's copy? */
-bool machine_is_needed(struct nl *nl, struct nl_volume *vol);
-
 /* Was this node id once a member?  One that is still to be given out must not be fenced. */
 bool machine_has_left(struct nl_volume *vol, u32 id);
 

@@ -3,9 +3,9 @@
 #ifndef RAFTBLK_TOOL_MOVE_H
 #define RAFTBLK_TOOL_MOVE_H
 
+#include "../site/site.h"
 #include "call.h"
 #include "plan.h"
-#include "site.h"
 
 /**
  * struct mover - this machine, while it takes its share

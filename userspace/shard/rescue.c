@@ -15,8 +15,8 @@
 #include "../lib/terminal.h"
 #include "../lib/text.h"
 #include "../module/shard.h"
+#include "../site/site.h"
 #include "rescue.h"
-#include "site.h"
 
 /**
  * struct salvage - what is left of a volume with shards.  It is large, so allocate it
@@ -112,33 +112,13 @@ static int refuse_missing(const struct salvage *s, u64 missing)
 
 /* ---- what they have ---- */
 
-/* As a rule, the last thing that a copy stores is the configuration in which it leaves. */
-static bool was_removed(const struct find *f)
-{
-	const struct raftblk_config *config = find_members(f);
-	int slot = raftblk_config_find(config, f->super.node_id);
-
-	return slot < 0 || config->member[slot].flags == RAFTBLK_MEMBER_OLD;
-}
-
-/* A copy gets its vote when it has caught up. */
-static bool was_arriving(const struct find *f)
-{
-	return !raftblk_config_votes(find_members(f), f->super.node_id);
-}
-
-bool salvage_copy_votes(const struct find *f)
-{
-	return !was_removed(f) && !was_arriving(f);
-}
-
 static const char *describe_data(const struct find *f)
 {
-	if (was_removed(f))
+	if (find_was_removed(f))
 		return "TOO OLD, because the shard has moved away";
 	if (find_is_mixture(f))
 		return "A MIXTURE of old and new";
-	if (was_arriving(f))
+	if (find_was_arriving(f))
 		return "UNFINISHED, because this copy was still being filled";
 	return raftblk_lost_count(&f->ckpt.lost) ? "complete except for missing blocks" : "complete";
 }
@@ -194,7 +174,7 @@ static void show_doubtful(const struct salvage *s)
 	u64 doubtful = 0;
 
 	for_each_copy(c, s)
-		if (was_arriving(&c->find) || find_is_mixture(&c->find))
+		if (find_was_arriving(&c->find) || find_is_mixture(&c->find))
 			doubtful |= shard_bit(c->find.super.shard);
 	if (doubtful)
 		printf("WARNING: much may be missing in %s. If any machine has another copy, bring that\n"
@@ -227,7 +207,7 @@ static int salvage_open(struct salvage *s, const char *path, struct find *root, 
 		ret = open_copy(s, shard, write);
 		if (!ret && c->open)
 			show_copy(s, c);
-		if (!c->open || was_removed(&c->find))
+		if (!c->open || find_was_removed(&c->find))
 			missing |= shard_bit(shard);
 	}
 	if (ret || missing)

@@ -19,7 +19,4 @@ int rescue_shards(const struct device *dev, const struct rescue_request *q, stru
 /* Print a line on how new and how whole a copy is. */
 void salvage_show_copy(const char *path, const struct find *f);
 
-/* As far as the copy knows: has it caught up once, and not been removed since? */
-bool salvage_copy_votes(const struct find *f);
-
 #endif /* RAFTBLK_TOOL_SHARD_RESCUE_H */

@@ -147,7 +147,7 @@ static int examine(struct patient *p)
 	ret = read_disk(&dev, false, &p->find);
 	if (!ret)
 		salvage_show_copy(p->path, &p->find);
-	if (!ret && (!salvage_copy_votes(&p->find) || find_is_damaged(&p->find)))
+	if (!ret && (!find_has_vote(&p->find) || find_is_damaged(&p->find)))
 		return fail(EXIT_ERROR, "nothing was done, because this copy is unfinished, too old or "
 			    "damaged. Use another one. If there is none, rescue the whole volume; see "
 			    "'raftblk rescue --help'");

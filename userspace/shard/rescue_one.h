@@ -4,7 +4,7 @@
 #define RAFTBLK_TOOL_SHARD_RESCUE_ONE_H
 
 #include "../cluster/rescue.h"
-#include "site.h"
+#include "../site/site.h"
 
 /* Rescue this machine's copy of @shard, which is on @q->path.  Return EXIT_OK or an exit code. */
 int rescue_one(struct site *site, u32 shard, const struct rescue_request *q);

@@ -4,9 +4,9 @@
 
 #include "../lib/error.h"
 #include "../lib/terminal.h"
+#include "../site/form.h"
 #include "admin.h"
 #include "census.h"
-#include "form.h"
 #include "room.h"
 
 /**

@@ -3,8 +3,8 @@
 #ifndef RAFTBLK_TOOL_ROOM_H
 #define RAFTBLK_TOOL_ROOM_H
 
+#include "../site/site.h"
 #include "plan.h"
-#include "site.h"
 
 /*
  * Enlarge the logical volumes of this machine's copies for shards of @bytes.  If the volume group

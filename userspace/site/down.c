@@ -28,12 +28,12 @@
 #include "../lib/file.h"
 #include "../module/command.h"
 #include "../module/observe.h"
+#include "../module/shard.h"
 #include "../module/volume.h"
 #include "../service/holders.h"
 #include "../service/service.h"
 #include "../view/health.h"
 #include "down.h"
-#include "machine.h"
 
 #define POLL_MS		200
 #define ASK_MS		500	/* between questions to the leader */
@@ -134,6 +134,54 @@ static bool unmount(struct leave *l, const char *name)
 
 /* ---- users on other nodes ---- */
 
+/* By what this machine has last heard: has the shard a majority, but only with this machine? */
+static bool seems_needed(struct nl *nl, struct nl_volume *vol, u32 shard)
+{
+	struct nl_volume *overview __put = NULL;
+	u32 voters = 0, others = 0;
+
+	if (shard_overview(nl, vol->name, shard, &overview))
+		return false;
+	list_for_each(h, overview->holders) {
+		struct nl_member *m = member_find(vol, h->machine);
+
+		if (!(h->flags & RAFTBLK_MEMBER_OLD))
+			continue;
+		voters++;
+		others += h->good && m && !m->has.away && m->id != vol->node_id;
+	}
+	return others == voters / 2;
+}
+
+/* The leader knows best, and sees to it that two machines do not go at the same time. */
+static bool copy_is_needed(struct nl *nl, struct nl_volume *vol, u32 shard, struct nl_volume *copy)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = copy->node_id };
+	const char *name = vol->name;
+	int err;
+
+	if (!copy->quorum || !own_is(copy, RUNNING))
+		return false;
+	err = ask_change(nl, SHARD_GROUP(name, shard), &c);
+	if (!err || err == -EHOSTDOWN)
+		return err;
+	return seems_needed(nl, vol, shard);
+}
+
+/* Would a shard that somebody writes to lose its majority without this machine's copy? */
+static bool shards_need_self(struct nl *nl, struct nl_volume *vol)
+{
+	bool needed = false;
+
+	for (u32 shard = 1; shard <= vol->shards && !needed; shard++) {
+		struct nl_volume *copy __put = NULL;
+
+		needed = !shard_copy(nl, vol->name, shard, &copy) &&
+			 copy_is_needed(nl, vol, shard, copy);
+	}
+	return needed;
+}
+
 /*
  * Would the volume stop for another node, which has it open or holds a lock?  Return its id, or 0.
  * The leader knows best, but perhaps cannot be asked, for example because its module is older than
@@ -149,7 +197,7 @@ static u64 find_needy(struct leave *l)
 		  ask_change(l->nl, l->group, &c) : 0;
 
 	if (owner && err != -EHOSTDOWN && (!err || !health_needs_vote(vol)) &&
-	    (!writer || !machine_is_needed(l->nl, vol)))
+	    (!writer || !shards_need_self(l->nl, vol)))
 		owner = 0;
 	l->for_lock = !writer;
 	member_user(vol, owner, l->needy);

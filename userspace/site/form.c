@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include "../cluster/member.h"
-#include "../cluster/wait.h"
 #include "../disk/format.h"
 #include "../disk/identity.h"
 #include "../lib/error.h"
@@ -15,7 +14,6 @@
 #include "../lib/systemd.h"
 #include "../lib/terminal.h"
 #include "../module/command.h"
-#include "census.h"
 #include "form.h"
 #include "site.h"
 
@@ -187,17 +185,5 @@ int form_volume(struct nl *nl, const char *group, const struct raftblk_super *ro
 	ret = lvm_read(&f.site.lvm, f.site.root.uuid, group) ?: check_room(&f) ?:
 	      make_or_undo(&f, group);
 	site_close(&f.site);
-	return ret;
-}
-
-int form_await_leaders(struct nl *nl, const char *name)
-{
-	struct placement p;
-	int ret = member_wait_leader(nl, name) ?: census_settled(nl, name, &p);
-
-	for (u32 shard = 1; !ret && shard <= p.shards; shard++)
-		if (!shard_leader(&p.shard[shard]))
-			ret = fail(EXIT_TIMEOUT, "%s is up, but shard %u has no leader yet; 'raftblk status "
-				   "%s' shows why", name, shard, name);
 	return ret;
 }

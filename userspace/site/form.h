@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Making a new volume with shards. */
+/* Making a new volume with shards, or the root of a new pool. */
 #ifndef RAFTBLK_TOOL_FORM_H
 #define RAFTBLK_TOOL_FORM_H
 
 #include "../disk/layout.h"
-#include "../module/nl.h"
 #include "../module/nl.h"
 
 /* What each shard needs for a volume of @bytes: whole stripes. */
@@ -21,8 +20,5 @@ u64 form_shard_bytes(u64 bytes, u32 shards);
  */
 int form_volume(struct nl *nl, const char *group, const struct raftblk_super *root,
 		const struct layout_request *req);
-
-/* Wait until the root and each shard have a leader.  Return an exit code. */
-int form_await_leaders(struct nl *nl, const char *name);
 
 #endif /* RAFTBLK_TOOL_FORM_H */
