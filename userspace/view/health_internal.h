@@ -86,8 +86,9 @@ static inline u32 troubled(const struct view *v, u32 troubles)
 /* health.c */
 
 /* Add a clause to the finding.  The fields of struct health_clause follow. */
-#define state(v, ...)	health_add(&(v)->conditions, (struct health_clause){ .phrase = __VA_ARGS__ })
-#define advise(v, ...)	health_add(&(v)->advice, (struct health_clause){ .phrase = __VA_ARGS__ })
+#define CLAUSE(...)	((struct health_clause){ .phrase = __VA_ARGS__ })
+#define state(v, ...)	health_add(&(v)->conditions, CLAUSE(__VA_ARGS__))
+#define advise(v, ...)	health_add(&(v)->advice, CLAUSE(__VA_ARGS__))
 void health_add(struct health_clauses *list, struct health_clause clause);
 
 /* Advise this for the members in @set, unless that is empty. */

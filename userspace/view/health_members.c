@@ -84,7 +84,8 @@ void health_state_trouble(struct view *v, u32 i)
 		return;
 	else if (troubles & RAFTBLK_TROUBLE_LATE)
 		state(v, CONDITION_LATE, .on = it,
-		      .amount = max_t(u64, member(v, i)->lag_time, RAFTBLK_LATE_TIMES * ELECTION_MS));
+		      .amount = max_t(u64, member(v, i)->lag_time,
+				      RAFTBLK_LATE_TIMES * ELECTION_MS));
 	else
 		state(v, CONDITION_PAST_WITNESS, .on = it);
 }

@@ -25,7 +25,8 @@ void health_state_root_waits(struct view *v)
 	u32 first;
 
 	state(v, v->cause == RAFTBLK_CAUSE_NO_MAJORITY ? CONDITION_ROOT_NO_MAJORITY :
-	      v->grade == RAFTBLK_GRADE_ELECTING ? CONDITION_ROOT_ELECTING : CONDITION_ROOT_STOPPED);
+	      v->grade == RAFTBLK_GRADE_ELECTING ? CONDITION_ROOT_ELECTING :
+						   CONDITION_ROOT_STOPPED);
 	first = v->conditions.nr;
 	if (member_is_client(v->vol))
 		health_state_holders(v);

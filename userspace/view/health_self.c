@@ -92,7 +92,8 @@ static void advise_failed(struct view *v, s64 error)
 		advise(v, ADVICE_RECOVER_THIN);
 		return;
 	}
-	advise(v, error == -ENOSPC ? ADVICE_ENLARGE : ADVICE_CHECK, .text = health_failed_disk(vol));
+	advise(v, error == -ENOSPC ? ADVICE_ENLARGE : ADVICE_CHECK,
+	       .text = health_failed_disk(vol));
 	advise(v, goes_on(vol) && vol->openers ? ADVICE_UNMOUNT_RESTART : ADVICE_RESTART);
 	if (error != -ENOSPC)
 		advise_if_lost(v);

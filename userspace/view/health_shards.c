@@ -353,7 +353,8 @@ static void advise_rescue(const struct shards *s, u64 stopped)
 		}
 		keepers |= g->holders & ~s->away & ~s->self;
 	}
-	advise(s->v, keepers ? ADVICE_RESCUE_SHARD_THERE : ADVICE_HELP_RESCUE, .on = one_of(keepers));
+	advise(s->v, keepers ? ADVICE_RESCUE_SHARD_THERE : ADVICE_HELP_RESCUE,
+	       .on = one_of(keepers));
 }
 
 void health_explain_shards(struct view *v)
