@@ -86,7 +86,8 @@ static bool hint_at_setting(const struct args *a, const char *word)
 static bool hint_at_form(const struct args *a)
 {
 	if (a->refused)
-		return a->refused[0][0] == '-' ? hint_at_option(a) : hint_at_setting(a, a->refused[0]);
+		return a->refused[0][0] == '-' ? hint_at_option(a) :
+		       hint_at_setting(a, a->refused[0]);
 	for (int i = 0; i < a->nr_pos; i++)
 		if (hint_at_setting(a, a->pos[i]))
 			return true;
