@@ -149,6 +149,7 @@ ALL = Suite([
     BUILD_ALL, SIM_BUILD, DEBUG_KERNEL,
     Step('backports', 'tests/kernel/newer --image bookworm-backports'),
     Step('sid', 'tests/kernel/newer --image sid'),
+    Step('ynl', 'tests/kernel/ynl', after='sid'),
     Step('experimental', 'tests/kernel/newer --image experimental'),
     Step('cross', 'tests/kernel/cross --guest arm64'),
     Step('kcsan-kernel', 'tests/kernel/build-debug kcsan', after='debug-kernel'),

@@ -12,7 +12,7 @@
 ---
 name: raftblk
 
-protocol: genetlink
+protocol: genetlink-c
 
 doc: |
   Control of replicated volumes.  A request names a volume by its name or by the minor number of
@@ -33,8 +33,6 @@ doc: |
   seconds if the lower device hangs.  To kill the requester takes no command back.
 
 uapi-header: linux/raftblk.h
-
-kernel-policy: per-op
 
 definitions:
   -
@@ -563,7 +561,7 @@ attribute-sets:
         value: 6
         type: binary
         doc: The volume's UUID.
-        display-hint: uuid
+        display-hint: hex
         checks:
           exact-len: 16
       -
@@ -2006,7 +2004,7 @@ attribute-sets:
         doc: >-
           With the name of a pool: the volume in it that is meant.  This machine needs neither a
           copy of that volume nor its device.
-        display-hint: uuid
+        display-hint: hex
         checks:
           exact-len: 16
       -
