@@ -441,6 +441,7 @@ static bool is_cut_off(const struct node *n)
 	return (n->is_client || n->rep.diskless ? n->stopping : n->rep.fault) ||
 	       n->fenced_at == sim.now || ini_of(n)->removed ||
 	       (node_in_pool(n) && check_has_left(0, root_of(n)->id)) ||
+	       (!n->is_client && raftblk_ban_is_committed(&n->rep, n->rep.raft.id)) ||
 	       raftblk_writer_is_banned(&ini_of(n)->stream.row) || machine_of(n)->dev.fenced ||
 	       (machine_of(n)->cache.on && machine_of(n)->cache.lost);
 }

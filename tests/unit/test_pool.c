@@ -225,3 +225,133 @@ REPLICA_TEST(pool_old_client, "a member keeps its right while an older client cl
 	check(raftblk_writers_find(table, client)->nonce == 7);
 	check(!raftblk_writer_writes(raftblk_writers_find(table, 2)));
 }
+
+/* The leader gets a wish of @node to open, which echoes this time of its clock. */
+static void wishes_open(u32 node, u64 nonce, u64 term, u64 echo)
+{
+	struct raftblk_msg m = { .type = RAFTBLK_MSG_WISH, .from = node, .term = term };
+
+	m.wish = (struct raftblk_msg_wish){
+		.kind = RAFTBLK_WISH_OPEN, .nonce = nonce, .echo = echo, .holding = true,
+		.version = raftblk_writers_find(&W1->rep.track.writers, node)->version,
+	};
+	raftblk_receive_wish(&W1->rep, 0, &m);
+	raftblk_senders_step(&W1->rep);
+}
+
+static bool has_right(u32 node, u64 nonce)
+{
+	const struct raftblk_writer *w = raftblk_writers_find(&W1->rep.track.writers, node);
+
+	return raftblk_writer_writes(w) && w->nonce == nonce;
+}
+
+REPLICA_TEST(pool_late_client, "a detached client's late open does not end its member's right")
+{
+	struct raftblk_msg_wish inherit = { .kind = RAFTBLK_WISH_INHERIT, .nonce = 7 };
+	const u32 client = RAFTBLK_MACHINE_IDS + 2;
+	u64 sent;
+
+	start_shared();
+	sent = now;
+	pass(10);
+	wishes_open(2, 7, W1->rep.raft.term, now);
+	wishes_open(client, 5, W1->rep.raft.term, sent);
+	check(has_right(2, 7) && !has_right(client, 5));
+
+	inherit.version = raftblk_writers_find(&W1->rep.track.writers, 2)->version;
+	check(!raftblk_wish_grant(&W1->rep, client, &inherit));
+	check(has_right(client, 7));
+}
+
+/* The client of machine 2 owns the volume, and has fallen silent.  Return a time before that. */
+static u64 start_silent_client(void)
+{
+	u64 before;
+
+	start_copies(3);
+	pass(2000);
+	before = now;
+	pass(10);
+	wishes_open(RAFTBLK_MACHINE_IDS + 2, 5, W1->rep.raft.term, now);
+	pass(3000);
+	check(has_right(RAFTBLK_MACHINE_IDS + 2, 5));
+	return before;
+}
+
+REPLICA_TEST(pool_late_member, "a member's open from before the move does not fence its client")
+{
+	u64 sent = start_silent_client();
+
+	wishes_open(2, 7, W1->rep.raft.term, sent);
+	/* The clock of an earlier leader may show any time. */
+	wishes_open(2, 7, W1->rep.raft.term - 1, now);
+	check(has_right(RAFTBLK_MACHINE_IDS + 2, 5) && !has_right(2, 7));
+}
+
+REPLICA_TEST(pool_own_take_over, "a member takes the volume from a client that its machine had")
+{
+	static struct raftblk_open open;
+
+	start_silent_client();
+	wishes_open(2, 7, W1->rep.raft.term, 0);
+	wishes_open(2, 7, W1->rep.raft.term, now);
+	check(has_right(2, 7));
+
+	pass(3000);
+	wishes_open(RAFTBLK_MACHINE_IDS + 1, 9, W1->rep.raft.term, 0);
+	pass(3000);
+	check(has_right(RAFTBLK_MACHINE_IDS + 1, 9));
+	open_now(W1, &open);
+	pass(200);
+	check(is_writer(W1));
+}
+
+static int unfence(u32 id)
+{
+	static struct raftblk_change asked;
+
+	asked = (struct raftblk_change){
+		.kind = RAFTBLK_CHANGE_UNFENCE, .to = id,
+		.fenced_at = raftblk_writers_find(&W1->rep.writers, id)->version,
+	};
+	return change_now(W1, &asked);
+}
+
+static bool gate_is_open(struct world *w)
+{
+	struct raftblk_read_gate gate;
+
+	raftblk_replica_gate(&w->rep, &gate);
+	return gate.until;
+}
+
+REPLICA_TEST(pool_fenced_reads, "a fenced machine reads nothing through a copy that it has")
+{
+	start_copies(3);
+	pass(2000);
+	check(gate_is_open(W1));
+	check(!fence(RAFTBLK_MACHINE_IDS + 1) && !fence(RAFTBLK_MACHINE_IDS + 2));
+	check(!gate_is_open(W1));
+	check(read_byte(W1, 0) == -1 && read_byte(W2, 0) == -1 && read_byte(W3, 0) == 0);
+
+	check(!unfence(RAFTBLK_MACHINE_IDS + 1) && !unfence(RAFTBLK_MACHINE_IDS + 2));
+	check(read_byte(W1, 0) == 0 && read_byte(W2, 0) == 0 && gate_is_open(W1));
+}
+
+REPLICA_TEST(pool_fenced_gets, "the leader reads nothing for the member of a fenced machine")
+{
+	struct raftblk_req *req, *hung;
+
+	start_copies(3);
+	W2->hold = BIT_ACT(READ);
+	hung = submit(W2, RAFTBLK_REQ_READ, 8, 8, 0);
+	pass(5000);
+	check(raftblk_copy_is_unfit(&W2->rep) && read_byte(W2, 0) == 0);
+	check(!fence(RAFTBLK_MACHINE_IDS + 2));
+	req = submit(W2, RAFTBLK_REQ_READ, 0, 8, 0);
+	pass(500);
+	ended(req, -EIO);
+	world_release(W2);
+	ended(hung, 0);
+}

@@ -218,7 +218,7 @@ struct raftblk_replica {
 	struct raftblk_near near;		/* io/near.c */
 	struct raftblk_inherited inherited;	/* io/inherit.c */
 	struct raftblk_leases leases;		/* io/lease.c */
-	struct raftblk_senders senders;		/* io/senders.c, admit.c, detour.c */
+	struct raftblk_senders senders;		/* io/senders.c, admit.c, detour.c, inherit.c */
 	struct raftblk_queue queue;		/* io/admit.c */
 	struct raftblk_reads_served served;	/* io/remote.c */
 	struct raftblk_repairs repair;		/* io/repair.c */
@@ -445,6 +445,9 @@ void raftblk_replica_grown(struct raftblk_replica *rep, u64 now, int status, u64
 /* Get the next action, or return false if there is none now.  @ready: see raft_poll(). */
 bool raftblk_replica_next(struct raftblk_replica *rep, u64 now, u32 ready,
 			  struct raftblk_action *a);
+
+/* Is @id or its machine fenced, as of the committed entries?  Then nothing is read for it. */
+bool raftblk_ban_is_committed(const struct raftblk_replica *rep, u32 id);
 
 /* The present state of the gate, for reads that go past the replica. */
 void raftblk_replica_gate(const struct raftblk_replica *rep, struct raftblk_read_gate *gate);

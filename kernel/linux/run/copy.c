@@ -125,6 +125,7 @@ static void copy_state(struct raftblk_group *grp, struct raftblk_state *s)
 	s->behind = rep->raft.follow.behind;
 	s->incomplete = rep->raft.incomplete;
 	s->superseded = rep->raft.recall.superseded;
+	s->banned |= raftblk_ban_is_committed(rep, rep->raft.id);
 	s->fault = rep->fault;
 	s->diskless = rep->diskless || rep->ini.move.wanted;
 	s->readers_keep = !(rep->ini.features & RAFTBLK_FEATURE_WRITERS);

@@ -154,6 +154,8 @@ raftblk_receiver RAFTBLK_RECEIVERS(RAFTBLK_RECEIVER_NAME);
 bool raftblk_is_user(const struct raftblk_replica *rep, u32 id);
 /* The opposite, but only if it is certain.  The roster may not have a new client yet. */
 bool raftblk_user_has_left(const struct raftblk_replica *rep, u32 id);
+/* In a pool, return the id that the machine of member @id has as a client.  Else return @id. */
+u32 raftblk_user_machine(const struct raftblk_replica *rep, u32 id);
 /* Is @id fenced, as of the end of the log? */
 bool raftblk_user_is_banned(const struct raftblk_replica *rep, u32 id);
 /* How new is the roster of this shard's member?  Is it as new as that of the leader? */

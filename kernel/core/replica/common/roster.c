@@ -32,17 +32,31 @@ bool raftblk_user_has_left(const struct raftblk_replica *rep, u32 id)
 	return raftblk_config_has_left(&rep->ini.roster.machines, id - RAFTBLK_MACHINE_IDS);
 }
 
-/* In a pool, a fence of a machine also holds for a copy that it gets later. */
-bool raftblk_user_is_banned(const struct raftblk_replica *rep, u32 id)
+u32 raftblk_user_machine(const struct raftblk_replica *rep, u32 id)
 {
 	const struct raftblk_config *c = &rep->raft.config;
-	const struct raftblk_writers *t = &rep->track.writers;
 	int slot = raftblk_ini_in_pool(&rep->ini) ? raftblk_config_find(c, id) : -1;
 
-	if (raftblk_writer_is_banned(raftblk_writers_find(t, id)))
-		return true;
-	return slot >= 0 && raftblk_writer_is_banned(
-		raftblk_writers_find(t, RAFTBLK_MACHINE_IDS + c->member[slot].machine));
+	return slot < 0 ? id : RAFTBLK_MACHINE_IDS + c->member[slot].machine;
+}
+
+/* In a pool, a fence of a machine also holds for a copy that it gets later. */
+static bool is_banned_in(const struct raftblk_replica *rep, const struct raftblk_writers *t, u32 id)
+{
+	u32 machine = raftblk_user_machine(rep, id);
+
+	return raftblk_writer_is_banned(raftblk_writers_find(t, id)) ||
+	       (machine != id && raftblk_writer_is_banned(raftblk_writers_find(t, machine)));
+}
+
+bool raftblk_user_is_banned(const struct raftblk_replica *rep, u32 id)
+{
+	return is_banned_in(rep, &rep->track.writers, id);
+}
+
+bool raftblk_ban_is_committed(const struct raftblk_replica *rep, u32 id)
+{
+	return is_banned_in(rep, &rep->writers, id);
 }
 
 struct raftblk_msg_read_resp raftblk_roster_age(const struct raftblk_replica *rep)

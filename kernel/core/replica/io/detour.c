@@ -51,7 +51,7 @@ void raftblk_caller_heard(struct raftblk_replica *rep, struct raftblk_sender *s)
 	s->calls_term = rep->raft.term;
 	s->offer = raftblk_follower_serves(rep) &&
 		   rep->now >= s->calls_since + OFFER_BEATS * rep->raft.params.heartbeat_ns &&
-		   !raftblk_writer_is_banned(raftblk_writers_find(&rep->writers, s->node));
+		   !raftblk_ban_is_committed(rep, s->node);
 }
 
 /* The offer is a GOT that answers no GET.  Release 0.2 ignores it. */
@@ -111,8 +111,7 @@ u32 raftblk_caller(const struct raftblk_replica *rep, u32 ready)
 		if (wants_leader(rep, s))
 			return s->node;
 		/* The volume is another machine's.  Only the leader knows if that one is gone. */
-		if (s->wish.stalled &&
-		    !raftblk_writer_is_banned(raftblk_writers_find(&rep->writers, s->node)))
+		if (s->wish.stalled && !raftblk_ban_is_committed(rep, s->node))
 			opener = s->node;
 	}
 	return opener;

@@ -188,6 +188,8 @@ int raftblk_wish_grant(struct raftblk_replica *rep, u32 node, const struct raftb
 					 raftblk_may_open(rep, node, wish->blind);
 		if (err)
 			return err;
+		if (raftblk_open_may_be_late(rep, node, wish))
+			return -EAGAIN;
 		if (wish->wary && raftblk_wary_open_waits(rep, node))
 			return -EAGAIN;
 		e = t->shared ? raftblk_access_entry(RAFTBLK_ACCESS_OPEN, node, wish->nonce) :

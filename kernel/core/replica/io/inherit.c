@@ -23,9 +23,9 @@ bool raftblk_must_pass_on(const struct raftblk_replica *rep, u32 id)
 /* Return the id that the machine of member @id has as a client, or 0. */
 static u32 heir_of(const struct raftblk_replica *rep, u32 id)
 {
-	int slot = raftblk_config_find(&rep->raft.config, id);
+	u32 machine = raftblk_user_machine(rep, id);
 
-	return slot < 0 ? 0 : RAFTBLK_MACHINE_IDS + rep->raft.config.member[slot].machine;
+	return machine == id ? 0 : machine;
 }
 
 /* A machine that has opened the volume by itself since then keeps that right. */
@@ -82,6 +82,41 @@ bool raftblk_open_is_inherited(const struct raftblk_replica *rep, u32 node, u64 
 	u32 heir = raftblk_ini_may_move(&rep->ini) ? heir_of(rep, node) : 0;
 
 	return heir && nonce && raftblk_writers_find(&rep->track.writers, heir)->nonce == nonce;
+}
+
+/* Return the newest right that the machine of @node has under another id, or NULL. */
+static const struct raftblk_writer *other_right(const struct raftblk_replica *rep, u32 node)
+{
+	const struct raftblk_writers *t = &rep->track.writers;
+	const struct raftblk_writer *w, *newest = NULL;
+	u32 machine = raftblk_user_machine(rep, node);
+
+	for (w = t->row; w < t->row + t->nr; w++)
+		if (w->node != node && raftblk_writer_writes(w) &&
+		    raftblk_user_machine(rep, w->node) == machine &&
+		    (!newest || w->token > newest->token))
+			newest = w;
+	return newest;
+}
+
+/*
+ * A machine has one device at a time.  So a wish is from its present device if it was sent after
+ * this leader had seen the other right.  The wish proves that with its echo of the leader's clock.
+ * An open that still waits repeats its wish, and has that proof after a heartbeat.
+ */
+bool raftblk_open_may_be_late(struct raftblk_replica *rep, u32 node,
+			      const struct raftblk_msg_wish *wish)
+{
+	const struct raftblk_writer *other = other_right(rep, node);
+	struct raftblk_sender *s = raftblk_sender_find(rep, node);
+
+	if (!other || !s || node == rep->raft.id)
+		return false;
+	if (s->other_nonce != other->nonce) {
+		s->other_nonce = other->nonce;
+		s->other_seen_at = rep->now;
+	}
+	return wish->echo < s->other_seen_at;
 }
 
 int raftblk_inherit_grant(struct raftblk_replica *rep, u32 node,

@@ -152,6 +152,9 @@ void raftblk_inherit_committed(struct raftblk_replica *rep);
 bool raftblk_heir_is_awaited(struct raftblk_replica *rep, const struct raftblk_writer *w);
 /* Was this open of member @node granted already, and has its machine got that right? */
 bool raftblk_open_is_inherited(const struct raftblk_replica *rep, u32 node, u64 nonce);
+/* May this wish to open be older than a right that the same machine has under its other id? */
+bool raftblk_open_may_be_late(struct raftblk_replica *rep, u32 node,
+			      const struct raftblk_msg_wish *wish);
 
 /* lease.c */
 /* This member has just begun to lead. */

@@ -71,6 +71,7 @@ struct raftblk_leases {
  * @dropped: the last attempt of which a write was dropped
  * @turned_away: there was no room for one of its reads, and it has not been told to ask again
  * @calls_since, @calls_term: since when its wishes have come to this follower, and in which term
+ * @other_nonce, @other_seen_at: a right of its machine under another id, and when its open met that
  * @offer: it has to be told that this follower would read for it
  */
 struct raftblk_sender {
@@ -88,6 +89,8 @@ struct raftblk_sender {
 	bool turned_away;
 	u64 calls_since;
 	u64 calls_term;
+	u64 other_nonce;
+	u64 other_seen_at;
 	bool offer;
 };
 

@@ -98,7 +98,7 @@ static void read_plan(struct raftblk_replica *rep, struct raftblk_req *req)
 {
 	u32 i;
 
-	if (!req->peer && raftblk_writer_is_banned(&rep->ini.stream.row)) {
+	if (!req->peer && raftblk_ban_is_committed(rep, rep->raft.id)) {
 		raftblk_req_end(&rep->ini, req, -EIO);
 		return;
 	}
@@ -384,7 +384,7 @@ void raftblk_replica_gate(const struct raftblk_replica *rep, struct raftblk_read
 	*gate = (struct raftblk_read_gate){ .term = r->term };
 	if (raftblk_replica_halted(rep) || rep->ini.owner.fenced || r->removed || r->incomplete ||
 	    r->stuck.disk || raftblk_replica_is_witness(rep) || raftblk_catchup_drains(rep) ||
-	    raftblk_writer_is_banned(&rep->ini.stream.row) || rep->ini.move.wanted)
+	    raftblk_ban_is_committed(rep, r->id) || rep->ini.move.wanted)
 		return;
 	gate->until = raft_lease_until(r, rep->now);
 	if (rep->super.shard && gate->until)

@@ -96,7 +96,8 @@ static void got_fill(struct raftblk_replica *rep, struct raftblk_served *s, stru
 
 	m->ctx = s->ctx;
 	m->get.sector = s->req.sector;
-	m->status = s->req.status ? EIO : 0;
+	/* PROGRESS does not tell a member that its machine is fenced, so it needs this answer. */
+	m->status = s->req.status || raftblk_ban_is_committed(rep, s->req.peer) ? EIO : 0;
 	if (m->status)
 		return;
 	for (at = 0; at < bytes; at += RAFTBLK_MAP_BYTES)

@@ -95,6 +95,9 @@ void raftblk_receive_wish(struct raftblk_replica *rep, u32 slot, struct raftblk_
 		return;
 	raftblk_caller_heard(rep, s);
 	s->wish = m->wish;
+	/* An echo of another leader's clock proves nothing here. */
+	if (rep->raft.role != RAFT_LEADER || m->term != rep->raft.term)
+		s->wish.echo = 0;
 	s->heard_at = rep->now;
 	s->refusal = 0;
 	s->owed = true;
