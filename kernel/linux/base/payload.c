@@ -55,7 +55,7 @@ static void reserve_exit(struct raftblk_payload_reserve *r)
 
 int raftblk_payload_pool_init(struct raftblk_payload_pool *pool, struct raftblk_group *grp)
 {
-	int err = raftblk_reserve_join();
+	int err = raftblk_reserve_join(raftblk_group_is_bare(grp) && !raftblk_group_is_copy(grp));
 
 	if (err)
 		return err;

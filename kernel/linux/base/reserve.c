@@ -141,11 +141,15 @@ static void reserves_size(u32 nr)
 	}
 }
 
-int raftblk_reserve_join(void)
+int raftblk_reserve_join(bool urgent)
 {
 	mutex_lock(&volumes_lock);
 	reserves_size(volumes + 1);
 	mutex_unlock(&volumes_lock);
+	if (urgent) {
+		schedule_delayed_work(&refill, REFILL_DELAY);
+		return 0;
+	}
 	if (reserves_fill())
 		return 0;
 	raftblk_reserve_leave();

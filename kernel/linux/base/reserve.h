@@ -44,8 +44,13 @@ struct raftblk_loan {
 	u32 pages;
 };
 
-/* A volume comes up, or has gone.  These may sleep.  The first returns 0 or -ENOMEM. */
-int raftblk_reserve_join(void);
+/*
+ * A volume comes up, or has gone.  These may sleep.  The first returns 0 or -ENOMEM.
+ *
+ * @urgent is for the client to which a device moves.  It can borrow from the share of the copy, so
+ * its own share is filled later, when the system has the memory.
+ */
+int raftblk_reserve_join(bool urgent);
 void raftblk_reserve_leave(void);
 
 /* The module is unloaded. */

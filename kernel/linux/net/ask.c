@@ -172,7 +172,7 @@ static int attempt(struct raftblk_ask *q)
 
 	if (raftblk_ask_now_ms() + RAFTBLK_CONNECT_TIMEOUT_MS >= q->search.deadline)
 		return -ETIMEDOUT;
-	err = raftblk_sock_for(&q->search.local, &q->search.remote, &sock);
+	err = raftblk_sock_for(&q->search.local, &q->search.remote, false, &sock);
 	if (err)
 		return err;
 	err = raftblk_sockset_add(&q->net->guests, &ref, sock);
@@ -187,7 +187,7 @@ static int attempt(struct raftblk_ask *q)
 int raftblk_ask_round(struct raftblk_ask *q)
 {
 	struct raftblk_group *shard;
-	unsigned int noreclaim;
+	unsigned int noio;
 	int err;
 
 	shard = q->shard ? raftblk_shards_find(q->root->vol, q->shard, true) : NULL;
@@ -200,12 +200,13 @@ int raftblk_ask_round(struct raftblk_ask *q)
 	if (err)
 		return err;
 
-	noreclaim = memalloc_noreclaim_save();	/* see raftblk_sock_prepare() */
+	/* Reclaim must not write to a volume that waits: this command may be what it waits for. */
+	noio = memalloc_noio_save();
 	raftblk_search_begin(&q->search);
 	do {
 		err = attempt(q);
 	} while (raftblk_search_next(&q->search, err, raftblk_ask_now_ms()));
-	memalloc_noreclaim_restore(noreclaim);
+	memalloc_noio_restore(noio);
 
 	q->is_down = !q->search.answered && READ_ONCE(q->net->stopping);
 	raftblk_net_put(q->net);

@@ -68,7 +68,7 @@ static int dial_connect(struct raftblk_dial *dial)
 	int err;
 
 	if (!dial->sock) {
-		err = raftblk_sock_for(&dial->link->net->grp->super.listen, &dial->addr,
+		err = raftblk_sock_for(&dial->link->net->grp->super.listen, &dial->addr, true,
 				       &dial->sock);
 		if (err)
 			return err;
@@ -97,7 +97,7 @@ static bool dial_finds_format0(struct raftblk_net *net, struct raftblk_auth *a,
 	struct socket *sock;
 	bool found = false;
 
-	if (raftblk_sock_for(&net->grp->super.listen, addr, &sock))
+	if (raftblk_sock_for(&net->grp->super.listen, addr, true, &sock))
 		return false;
 	if (!raftblk_sockset_add(&net->guests, &ref, sock)) {
 		found = !raftblk_sock_connect(sock, addr, true) && raftblk_auth_is_format0(a, sock);

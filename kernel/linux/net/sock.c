@@ -68,8 +68,8 @@ void raftblk_sock_prepare(struct socket *sock)
 {
 	struct sock *sk = sock->sk;
 
-	/* The calling task must not wait for memory either, so it needs PF_MEMALLOC. */
-	WARN_ON_ONCE(!(current->flags & PF_MEMALLOC));
+	/* If the socket must not wait for memory, nor must the calling task. */
+	WARN_ON_ONCE(sock_flag(sk, SOCK_MEMALLOC) && !(current->flags & PF_MEMALLOC));
 #ifdef COMPAT_TASK_FRAG
 	/*
 	 * Do not use current->task_frag, because a caller further up the stack may be using it.
@@ -204,20 +204,21 @@ void raftblk_sock_set_role(struct socket *sock, u8 role)
  * strangers.  The kernel has a BUG() for packets from the reserve that are in the backlog of a
  * socket without the flag, and one may have passed the check just before the flag is cleared.
  */
-static int sock_open(u8 family, struct socket **out)
+static int sock_open(u8 family, bool reserves, struct socket **out)
 {
 	int err = sock_create_kern(&init_net, family == 6 ? AF_INET6 : AF_INET, SOCK_STREAM,
 				   IPPROTO_TCP, out);
 
 	if (err)
 		return err;
-	sock_set_flag((*out)->sk, SOCK_MEMALLOC);
+	if (reserves)
+		sock_set_flag((*out)->sk, SOCK_MEMALLOC);
 	/*
 	 * GFP_NOIO, because allocating memory for packets must not wait until dirty pages are
 	 * written.  They may have to be written to this very device.  So an allocation may fail,
 	 * and needs no warning: the sender tries again.
 	 */
-	(*out)->sk->sk_allocation = GFP_NOIO | __GFP_MEMALLOC | __GFP_NOWARN;
+	(*out)->sk->sk_allocation = GFP_NOIO | __GFP_NOWARN | (reserves ? __GFP_MEMALLOC : 0);
 	return 0;
 }
 
@@ -234,14 +235,14 @@ static int sock_bind(struct socket *sock, const struct raftblk_addr *addr, bool 
 }
 
 int raftblk_sock_for(const struct raftblk_addr *local, const struct raftblk_addr *remote,
-		     struct socket **out)
+		     bool reserves, struct socket **out)
 {
 	struct socket *sock;
 	int err;
 
 	if (remote->family != 4 && remote->family != 6)
 		return -EAFNOSUPPORT;
-	err = sock_open(remote->family, &sock);
+	err = sock_open(remote->family, reserves, &sock);
 	if (err)
 		return err;
 	raftblk_sock_prepare(sock);
@@ -280,7 +281,7 @@ int raftblk_sock_listen(const struct raftblk_addr *addr, struct socket **out)
 	struct socket *sock;
 	int err;
 
-	err = sock_open(addr->family, &sock);
+	err = sock_open(addr->family, true, &sock);
 	if (err)
 		return err;
 	sock_set_reuseaddr(sock->sk);

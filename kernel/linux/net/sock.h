@@ -27,9 +27,12 @@ void raftblk_addr_from_sockaddr(const struct sockaddr_storage *ss, struct raftbl
 /* The connection may be idle for long, so TCP is to ask less often whether the peer is there. */
 void raftblk_sock_may_idle(struct socket *sock);
 
-/* Make a socket for a connection from @local to @remote.  Return 0 or -errno. */
+/*
+ * Make a socket for a connection from @local to @remote.  Return 0 or -errno.
+ * @reserves: writes may wait for it, so it may use the kernel's emergency reserves
+ */
 int raftblk_sock_for(const struct raftblk_addr *local, const struct raftblk_addr *remote,
-		     struct socket **out);
+		     bool reserves, struct socket **out);
 
 /*
  * Connect that socket.  With @wait, wait for up to RAFTBLK_CONNECT_TIMEOUT_MS.  Return 0, -errno,

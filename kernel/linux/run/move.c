@@ -15,6 +15,7 @@
 #include "../report/netlink_state.h"
 #include "move.h"
 #include "updown.h"
+#include "worker.h"
 
 /* @vol has the device.  @bare is the volume with which @client has come up. */
 struct move {
@@ -92,6 +93,8 @@ static void move_device(struct move *m)
 	raftblk_group_get(m->client);
 	__module_get(THIS_MODULE);	/* as for each group that is up */
 	WARN_ON_ONCE(raftblk_group_call(m->client, in_client_worker, m));
+	raftblk_worker_rename(m->client);
+	raftblk_worker_rename(m->copy);
 	raftblk_group_kick(m->copy);
 	grp_info(m->client, "the device goes on without this machine's copy\n");
 	raftblk_netlink_event(m->copy, &(struct raftblk_event){ .type = RAFTBLK_EVENT_UP });

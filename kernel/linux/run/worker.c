@@ -277,6 +277,14 @@ int raftblk_worker_start(struct raftblk_group *grp)
 	return 0;
 }
 
+/* Modules cannot call set_task_comm().  The last byte stays 0, so any reader finds an end. */
+void raftblk_worker_rename(struct raftblk_group *grp)
+{
+	task_lock(grp->worker);
+	snprintf(grp->worker->comm, TASK_COMM_LEN, "raftblk%u", grp->vol->minor);
+	task_unlock(grp->worker);
+}
+
 static int quiesce_in_worker(struct raftblk_group *grp, void *arg)
 {
 	set_bit(RAFTBLK_GRP_STOPPED, &grp->flags);

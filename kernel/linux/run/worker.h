@@ -9,6 +9,9 @@ struct raftblk_group;
 
 int raftblk_worker_start(struct raftblk_group *grp);
 
+/* The root @grp has got another minor number, and its kthread is named after that. */
+void raftblk_worker_rename(struct raftblk_group *grp);
+
 /* Have the worker stop the core, which ends everything that waits, and wait for that. */
 void raftblk_worker_quiesce(struct raftblk_group *grp);
 
