@@ -2078,7 +2078,7 @@ attribute-sets:
         name: request
         value: 13
         type: binary
-        doc: The body of a CHANGE_REQ; see Documentation/internals/protocol.md.
+        doc: A structure of kernel/uapi/raftblk_change.h, such as raftblk_wire_change.
         checks:
           min-len: 32
           max-len: 96

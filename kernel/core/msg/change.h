@@ -9,11 +9,6 @@
 #include "../format/lock.h"
 #include "wire_change.h"
 
-#define RAFTBLK_TUNE_IO_TIMEOUT	0x01
-#define RAFTBLK_TUNE_READ_MODE	0x02
-#define RAFTBLK_TUNE_RATES	0x04
-#define RAFTBLK_TUNE_ALL	0x07
-
 /**
  * struct raftblk_asker - what the one who asks for a change has proved in the handshake
  * @kind: RAFTBLK_ASKER_SELF: the change has not come over the network
