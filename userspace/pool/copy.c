@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * A copy is made in this order: a thin volume, a learner in the group, a superblock.  From then on
- * the group does the rest.  A new thin volume reads as zeros, so nothing else is written.
- */
+/* A pool's copies on this machine.  A new thin volume reads as zeros, so none are written. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "../cluster/ask.h"
+#include "../cluster/joining.h"
 #include "../cluster/member.h"
 #include "../disk/format.h"
 #include "../disk/identity.h"
@@ -30,18 +28,23 @@
 #define GROW_FACTOR	16
 
 /**
- * struct newcomer - a copy that is being made
+ * struct new_copy - a new copy of the volume @v
  * @size: from the leader's last answer
+ * @founds: it becomes the only member
+ * @not_admitted: the group has not taken it, which is no fault of this machine
  */
-struct newcomer {
+struct new_copy {
+	struct joining j;
 	struct pool *p;
 	const struct pool_volume *v;
-	struct group group;
 	char lv_name[2 * RAFTBLK_NAME_LEN];
-	struct raftblk_super s;
-	struct join join;
+	struct lv lv;
 	u64 size;
+	bool founds;
+	bool not_admitted;
 };
+
+#define new_copy_of(joining)	container_of(joining, struct new_copy, j)
 
 /* ---- sizes ---- */
 
@@ -120,19 +123,20 @@ bool copy_is_alone(const struct lv *lv)
 
 /* ---- making one ---- */
 
-static void newcomer_init(struct newcomer *n, struct pool *p, const struct pool_volume *v)
+static void new_copy_init(struct new_copy *n, struct pool *p, const struct pool_volume *v)
 {
 	struct nl_member *self = member_self(p->root);
-	struct raftblk_super *s = &n->s;
+	struct raftblk_super *s = &n->j.s;
 
-	*n = (struct newcomer){
+	*n = (struct new_copy){
 		.p = p,
 		.v = v,
-		.s = { .incompat = RAFTBLK_POOLED, .copies = v->copies },
-		.join = { .machine = p->self, .offers = features_of_module() },
+		.j.nl = p->nl,
+		.j.s = { .incompat = RAFTBLK_POOLED, .copies = v->copies },
+		.j.join = { .machine = p->self, .offers = features_of_module() },
 		.size = v->size,
 	};
-	n->group = *POOLED_GROUP(p->name, s->uuid);
+	n->j.group = *POOLED_GROUP(p->name, s->uuid);
 	snprintf(n->lv_name, sizeof(n->lv_name), "%s-%s", p->name, v->name);
 	memcpy(s->name, v->name, sizeof(s->name));
 	memcpy(s->uuid, v->uuid, sizeof(s->uuid));
@@ -142,30 +146,30 @@ static void newcomer_init(struct newcomer *n, struct pool *p, const struct pool_
 	random_uuid(s->incarnation);
 }
 
-static int ask_group(struct newcomer *n, bool look)
+static int ask_group(struct new_copy *n, bool look)
 {
-	int err = ask_join_group(n->p->nl, &n->group, &n->join, &n->s, look);
+	int err = joining_ask(&n->j, look);
 
 	if (err)
 		return pooled_fail(n->p, n->v->name, err);
-	n->size = n->join.layout.volume;
+	n->size = n->j.join.layout.volume;
 	return EXIT_OK;
 }
 
 /* Before it got a new disk, this machine had another id.  A group admits an address only once. */
-static u32 machine_of(const struct newcomer *n, const struct raftblk_member *m)
+static u32 machine_of(const struct new_copy *n, const struct raftblk_member *m)
 {
-	bool was_here = raftblk_addr_same(&m->addr, &n->s.listen);
+	bool was_here = raftblk_addr_same(&m->addr, &n->j.s.listen);
 
 	return was_here && !sight_machine(n->p->sight, m->machine) ? n->p->self : m->machine;
 }
 
-static int look_at_group(struct newcomer *n, struct sight_group *g)
+static int look_at_group(struct new_copy *n, struct sight_group *g)
 {
 	int ret = ask_group(n, true);
 
-	for (g->nr = 0; !ret && g->nr < n->join.config.nr; g->nr++) {
-		const struct raftblk_member *m = &n->join.config.member[g->nr];
+	for (g->nr = 0; !ret && g->nr < n->j.join.config.nr; g->nr++) {
+		const struct raftblk_member *m = &n->j.join.config.member[g->nr];
 
 		g->member[g->nr] = (struct sight_member){
 			m->id, machine_of(n, m), m->replaces,
@@ -175,55 +179,68 @@ static int look_at_group(struct newcomer *n, struct sight_group *g)
 	return ret;
 }
 
-static int make_lv(struct newcomer *n, struct lv *lv)
+static int make_lv(struct joining *j)
 {
+	struct new_copy *n = new_copy_of(j);
 	const struct pool_volume *v = n->v;
 	u64 bytes = copy_bytes(max(n->size, v->wanted_size), v->log_bytes, v->extent);
 
-	return thin_create(n->p->thin, n->lv_name, v->uuid, bytes, lv);
+	j->path = n->lv.path;
+	return thin_create(n->p->thin, n->lv_name, v->uuid, bytes, &n->lv);
 }
 
-/* @first: make it the only member.  Else @n->join.config has the members. */
-static int format_lv(struct newcomer *n, const struct lv *lv, bool first)
+static int enter(struct joining *j)
 {
-	struct layout_request req = request_of(n->size, n->v->log_bytes, n->v->extent);
-	struct device dev __device_close = { .fd = -1 };
-	int ret = device_open(&dev, lv->path, true);
+	struct new_copy *n = new_copy_of(j);
 
-	if (ret)
-		return ret;
+	n->not_admitted = ask_group(n, false);
+	return n->not_admitted ? EXIT_ERROR : EXIT_OK;
+}
+
+static int lay_out(struct joining *j, const struct device *dev)
+{
+	struct new_copy *n = new_copy_of(j);
+	struct layout_request req = request_of(n->size, n->v->log_bytes, n->v->extent);
+	int ret;
+
 	req.block_size = n->v->block_size;
 	req.large = n->v->large;
 	if (req.large == LARGE_ONCE_IF_ROOM)
-		req.large = dev.rotates || n->size < ONCE_DEVICE_MIN ? LARGE_TWICE : LARGE_ONCE;
-	home_here(lv->path, &n->s.home);
-	ret = format_layout(&dev, &req, &n->s);
-	if (first) {
-		layout_first_config(&n->s, &n->join.config);
-		n->join.config.member[0].machine = n->p->self;
+		req.large = dev->rotates || n->size < ONCE_DEVICE_MIN ? LARGE_TWICE : LARGE_ONCE;
+	ret = format_layout(dev, &req, &j->s);
+	if (n->founds) {
+		layout_first_config(&j->s, &j->join.config);
+		j->join.config.member[0].machine = n->p->self;
 	}
-	secrets_new(&n->s.secrets);
-	ret = ret ?: format_finish(&dev, &n->s, &n->join.config);
-	raftblk_secrets_forget(&n->s.secrets);
+	secrets_new(&j->s.secrets);
+	return ret;
+}
+
+/* @enters: it is no member yet */
+static int make_copy(struct new_copy *n, bool enters, bool *refused)
+{
+	const struct joining_steps steps = {
+		.make_lv = make_lv, .enter = enters ? enter : NULL, .lay_out = lay_out,
+	};
+	int ret = joining_make(&n->j, &steps);
+
+	*refused = ret && !n->not_admitted;
 	return ret;
 }
 
 /* What a failure leaves is blank, and the next round frees it. */
 int copy_found(struct pool *p, const struct pool_volume *v, bool *refused)
 {
-	struct lv lv;
-	struct newcomer n;
-	int ret;
+	struct new_copy n;
 
-	newcomer_init(&n, p, v);
-	n.s.node_id = 1;
-	n.s.incompat |= n.join.offers & pooled_features(p);
-	ret = make_lv(&n, &lv) ?: format_lv(&n, &lv, true) ?: member_up_copy(p->nl, lv.path, 0);
-	*refused = ret;
-	return ret;
+	new_copy_init(&n, p, v);
+	n.founds = true;
+	n.j.s.node_id = 1;
+	n.j.s.incompat |= n.j.join.offers & pooled_features(p);
+	return make_copy(&n, false, refused);
 }
 
-static int rename_draft(const struct newcomer *n, const struct lv *lv)
+static int rename_draft(const struct new_copy *n, const struct lv *lv)
 {
 	struct find f __find_release = { 0 };
 	struct device dev __device_close = { .fd = -1 };
@@ -231,9 +248,9 @@ static int rename_draft(const struct newcomer *n, const struct lv *lv)
 
 	ret = ret ?: read_disk(&dev, true, &f);
 	if (!ret) {
-		memcpy(f.super.name, n->s.name, sizeof(f.super.name));
-		f.super.copies = n->s.copies;
-		f.super.listen = n->s.listen;
+		memcpy(f.super.name, n->j.s.name, sizeof(f.super.name));
+		f.super.copies = n->j.s.copies;
+		f.super.listen = n->j.s.listen;
 		ret = make_founder(&dev, &f, n->v->uuid, n->v->cloner, n->v->nr_cloners);
 	}
 	return ret;
@@ -252,7 +269,7 @@ static int make_draft(struct pool *p, struct pool_volume *v, bool *refused)
 {
 	const struct lv *snapshot = thin_find_snapshot(p->thin, v->from);
 	struct lv lv;
-	struct newcomer n;
+	struct new_copy n;
 	int ret;
 
 	if (!snapshot)
@@ -263,7 +280,7 @@ static int make_draft(struct pool *p, struct pool_volume *v, bool *refused)
 			    "accepts it as it is", snapshot->path, suspect_reason(p->thin, snapshot),
 			    lv_suspect_tag(snapshot->suspicion ?: p->thin->suspicion),
 			    snapshot->path);
-	newcomer_init(&n, p, v);
+	new_copy_init(&n, p, v);
 	ret = thin_draft(p->thin, snapshot, n.lv_name, v->uuid, &lv) ?: rename_draft(&n, &lv);
 	*refused = ret;
 	return ret ?: store_change(p, enter_drafted, v);
@@ -277,20 +294,20 @@ int copy_clone(struct pool *p, const struct pool_volume *v, bool *refused)
 	       thin_finish(p->thin, own.uuid);
 }
 
-static int drop_learner(struct newcomer *n, u32 id)
+static int drop_learner(struct new_copy *n, u32 id)
 {
 	struct raftblk_change c = {
 		.kind = RAFTBLK_CHANGE_REMOVE,
 		.to = id,
 		.copies = n->p->sight->upgraded ? n->v->copies : 0,
 	};
-	int err = ask_change(n->p->nl, &n->group, &c);
+	int err = ask_change(n->p->nl, &n->j.group, &c);
 
 	return err == -ENOENT ? EXIT_OK : pooled_fail(n->p, n->v->name, err);
 }
 
-/* Set @n->join.replaces.  @ready stays false if a learner had to be removed first. */
-static int plan_join(struct newcomer *n, bool *ready)
+/* Set @n->j.join.replaces.  @ready stays false if a learner had to be removed first. */
+static int plan_join(struct new_copy *n, bool *ready)
 {
 	struct join_plan plan;
 	struct sight_group g;
@@ -299,51 +316,38 @@ static int plan_join(struct newcomer *n, bool *ready)
 	if (ret)
 		return ret;
 	plan = join_plan(n->v, &g, n->p->self);
-	n->join.replaces = plan.replaces;
+	n->j.join.replaces = plan.replaces;
 	*ready = !plan.drop;
 	return plan.drop ? drop_learner(n, plan.drop) : EXIT_OK;
 }
 
 int copy_join(struct pool *p, const struct pool_volume *v, bool *refused)
 {
-	struct lv lv;
-	struct newcomer n;
+	struct new_copy n;
 	bool ready = false;
 	int ret;
 
-	newcomer_init(&n, p, v);
+	new_copy_init(&n, p, v);
 	ret = plan_join(&n, &ready);
-	if (!ready)
-		return ret;
-	ret = make_lv(&n, &lv);
-	if (!ret && ask_group(&n, false))
-		return EXIT_ERROR;
-	ret = ret ?: format_lv(&n, &lv, false) ?: member_up_copy(p->nl, lv.path, 0);
-	*refused = ret;
-	return ret;
+	return ready ? make_copy(&n, true, refused) : ret;
 }
 
 /* The old copy is down.  So the join proves that the group can commit without it. */
 int copy_renew(struct pool *p, const struct pool_volume *v, bool *refused)
 {
 	const struct lv *old = thin_find(p->thin, v->uuid);
-	struct lv lv;
-	struct newcomer n;
+	struct new_copy n;
 	bool ready = false;
 	int ret;
 
-	newcomer_init(&n, p, v);
+	new_copy_init(&n, p, v);
 	ret = old ? plan_join(&n, &ready) : EXIT_OK;
 	if (!ready)
 		return ret;
 	ret = ask_group(&n, false) ?:
 	      copy_remove_lv(p, old, "it is damaged or suspect, and the other copies have admitted "
 			     "a new one");
-	if (ret)
-		return ret;
-	ret = make_lv(&n, &lv) ?: format_lv(&n, &lv, false) ?: member_up_copy(p->nl, lv.path, 0);
-	*refused = ret;
-	return ret;
+	return ret ?: make_copy(&n, false, refused);
 }
 
 /* ---- starting and freeing one ---- */

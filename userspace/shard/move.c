@@ -1,18 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * A new copy is made in this order: a logical volume, zeros, a learner in the shard, a superblock.
- * From then on the shard does the rest: it gives the learner its data and its vote, and only then
- * removes the old copy.  What an interrupt leaves before that holds no data, and is made again.
- */
 #include <errno.h>
 #include <stdio.h>
 #include <unistd.h>
 
 #include "../cluster/ask.h"
-#include "../cluster/member.h"
+#include "../cluster/joining.h"
 #include "../cluster/wait.h"
 #include "../disk/format.h"
-#include "../disk/identity.h"
 #include "../disk/layout.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
@@ -88,18 +82,14 @@ static int await_copy(struct mover *m, u32 shard, u32 id)
 	       await_news(m, shard, id, true);
 }
 
-/* A copy that is being made */
-struct newcomer {
-	struct join join;
-	struct raftblk_super s;
+/* A new copy of a shard.  @bytes: the shard's size when the logical volume was made */
+struct new_shard {
+	struct joining j;
+	struct mover *m;
+	u64 bytes;
 };
 
-/* Return 0 or -errno. */
-static int ask_shard(struct mover *m, struct newcomer *n, bool look)
-{
-	return ask_join_group(m->site->nl, SHARD_GROUP(n->s.name, n->s.shard), &n->join, &n->s,
-			      look);
-}
+#define new_shard_of(joining)	container_of(joining, struct new_shard, j)
 
 bool move_has_given(const struct mover *m, u32 machine)
 {
@@ -122,9 +112,10 @@ static bool other_was_first(int err)
 }
 
 /* Become a learner.  Zeroing may have taken hours, so look again whose place to take. */
-static int enter(struct mover *m, struct newcomer *n)
+static int enter(struct joining *j)
 {
-	u32 shard = n->s.shard;
+	struct mover *m = new_shard_of(j)->m;
+	u32 shard = j->s.shard;
 	struct step step;
 	int err, ret;
 
@@ -132,12 +123,12 @@ static int enter(struct mover *m, struct newcomer *n)
 		ret = move_look(m);
 		if (ret)
 			return ret;
-		if (m->stands_in ? !plan_stand_in(&m->now, n->join.machine, shard, &step) :
-		    !plan_step(&m->now, &m->plan, n->join.machine, shard, &step) ||
+		if (m->stands_in ? !plan_stand_in(&m->now, j->join.machine, shard, &step) :
+		    !plan_step(&m->now, &m->plan, j->join.machine, shard, &step) ||
 		    step.kind < STEP_REPAIR)
 			return NOT_NEEDED;
-		n->join.replaces = step.other.id;
-		err = ask_shard(m, n, false);
+		j->join.replaces = step.other.id;
+		err = joining_ask(j, false);
 		if (!err)
 			move_note_giver(m, step.other.machine);
 		if (!other_was_first(err) || now_ms() >= until)
@@ -145,55 +136,58 @@ static int enter(struct mover *m, struct newcomer *n)
 	}
 }
 
-static int format_copy(struct mover *m, struct newcomer *n, const char *path)
+static int make_lv(struct joining *j)
 {
-	u64 bytes = n->join.layout.volume;
-	struct device dev __device_close = { .fd = -1 };
-	int ret = device_open(&dev, path, true);
-
-	if (ret)
-		return ret;
-	home_here(path, &n->s.home);
-	ret = format_layout(&dev, &n->join.layout, &n->s) ?: format_device(&dev, &n->s, false) ?:
-	      enter(m, n);
-	if (!ret && n->join.layout.volume != bytes)
-		ret = fail(REFUSED(IN_PROGRESS), "%s, shard %u: it was resized meanwhile", n->s.name, n->s.shard);
-	return ret ?: format_finish(&dev, &n->s, &n->join.config);
-}
-
-static int make_copy(struct mover *m, struct newcomer *n)
-{
-	struct lvm *lvm = &m->site->lvm;
-	u32 shard = n->s.shard;
-	int ret, err = ask_shard(m, n, true);
+	struct new_shard *n = new_shard_of(j);
+	struct lvm *lvm = &n->m->site->lvm;
+	u32 shard = j->s.shard;
+	int ret, err = joining_ask(j, true);
 	u64 bytes;
 
 	if (err)
-		return shard_failed(m, shard, err);
-	bytes = lvm_round(lvm, layout_bytes(&n->join.layout));
+		return shard_failed(n->m, shard, err);
+	n->bytes = j->join.layout.volume;
+	bytes = lvm_round(lvm, layout_bytes(&j->join.layout));
 	ret = lvm_refresh(lvm);
-	if (!ret && m->stands_in && bytes > lvm_free(lvm)) {
+	if (!ret && n->m->stands_in && bytes > lvm_free(lvm)) {
 		printf("shard %u: this machine has no room for it\n", shard);
 		return NOT_NEEDED;
 	}
-	ret = ret ?: lvm_check_room(lvm, bytes, "the next shard") ?:
-	      lvm_create(lvm, n->s.name, shard, bytes);
-	if (ret)
-		return ret;
-	ret = format_copy(m, n, lvm->lv[shard].path);
-	if (ret) {
-		printf("shard %u: freeing %s, which was just made, and has no data\n", shard,
-		       lvm->lv[shard].path);
-		site_free_copy(m->site, shard);
-	}
-	return ret ?: member_up_copy(m->site->nl, lvm->lv[shard].path, shard);
+	j->path = lvm->lv[shard].path;
+	return ret ?: lvm_check_room(lvm, bytes, "the next shard") ?:
+	       lvm_create(lvm, j->s.name, shard, bytes);
+}
+
+static int zero(struct joining *j, const struct device *dev)
+{
+	return format_layout(dev, &j->join.layout, &j->s) ?: format_device(dev, &j->s, false);
+}
+
+/* The zeros were written for the layout, so it cannot change any more. */
+static int check_layout(struct joining *j, const struct device *dev)
+{
+	if (j->join.layout.volume == new_shard_of(j)->bytes)
+		return EXIT_OK;
+	return fail(REFUSED(IN_PROGRESS), "%s, shard %u: it was resized while %s was made", j->s.name,
+		    j->s.shard, dev->path);
+}
+
+static void discard(struct joining *j)
+{
+	printf("shard %u: freeing %s, which was just made, and has no data\n", j->s.shard, j->path);
+	site_free_copy(new_shard_of(j)->m->site, j->s.shard);
 }
 
 static int take(struct mover *m, u32 shard)
 {
+	static const struct joining_steps steps = {
+		.make_lv = make_lv, .zero = zero, .enter = enter, .lay_out = check_layout,
+		.discard = discard,
+	};
 	struct site *site = m->site;
-	struct newcomer n = {
-		.join = { .machine = site->root.node_id, .offers = features_of_module() },
+	struct new_shard n = {
+		.m = m,
+		.j = { .nl = site->nl, .group = *SHARD_GROUP(site->root.name, shard) },
 	};
 	int ret;
 
@@ -202,10 +196,10 @@ static int take(struct mover *m, u32 shard)
 			    "run 'raftblk down %s' and 'raftblk up %s'. If the copy is lost, run 'lvremove "
 			    "%s' between these two", site->root.name, shard, site->lvm.lv[shard].path,
 			    site->root.name, site->root.name, site->lvm.lv[shard].path);
-	site_new_copy(site, shard, &n.s);
-	ret = make_copy(m, &n);
-	raftblk_secrets_forget(&n.s.secrets);
-	return ret == NOT_NEEDED ? EXIT_OK : ret ?: await_copy(m, shard, n.s.node_id);
+	n.j.join = (struct join){ .machine = site->root.node_id, .offers = features_of_module() };
+	site_new_copy(site, shard, &n.j.s);
+	ret = joining_make(&n.j, &steps);
+	return ret == NOT_NEEDED ? EXIT_OK : ret ?: await_copy(m, shard, n.j.s.node_id);
 }
 
 /* A learner without a logical volume can never come up.  It is dropped, and added again. */
