@@ -32,7 +32,7 @@ linux += $(addprefix net/,net conn link visitor trust listen dial ask answer aut
 	stream gcm recv intake send pump)
 linux += $(addprefix lower/,lower io bio sync log data remote thin probe slots history chunk grow mark \
 	scrub load debugfs)
-linux += $(addprefix dev/,blk bio budget cache defer direct look open readers sysfs)
+linux += $(addprefix dev/,blk bio budget cache defer direct look open readers scan sysfs)
 linux += $(addprefix report/,publish netlink_client netlink_copy netlink_event netlink_service \
 	netlink_state)
 linux += $(addprefix run/,client copy move table updown worker)

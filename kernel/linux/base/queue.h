@@ -8,6 +8,7 @@ struct workqueue_struct;
 enum raftblk_wq {
 	RAFTBLK_WQ_LOWER,	/* hashing, zeroing and the like, for the lower device */
 	RAFTBLK_WQ_LOOK,	/* ending reads into separate pages; never waits for a disk */
+	RAFTBLK_WQ_SCAN,	/* trying the I/O of a scan by LVM; waits as long as the volume */
 	RAFTBLK_WQ_NET,		/* dialling; only a handshake waits, a few seconds at most */
 	RAFTBLK_WQ_SEND,	/* sending on data connections; never waits for a peer */
 	RAFTBLK_WQ_RECEIVE,	/* the same for receiving */

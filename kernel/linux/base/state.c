@@ -10,6 +10,7 @@ void raftblk_publish_state(struct raftblk_group *grp)
 	const struct raftblk_initiator *ini = grp->ini;
 	struct raftblk_state s = {
 		.owner = ini->owner.committed.node,
+		.blind_since = ini->read.blind_since,
 		.fenced = ini->owner.fenced,
 		.banned = raftblk_writer_is_banned(&ini->stream.row),
 		.removed = ini->removed,

@@ -201,6 +201,7 @@ void raftblk_blk_put(struct raftblk_volume *vol)
 	cancel_work_sync(&d->changed);
 	cancel_work_sync(&d->upgraded);
 	cancel_delayed_work_sync(&d->looks_late);
+	cancel_work_sync(&d->trial.work);	/* not earlier: it may wait for the lower device */
 	raftblk_gendisk_requests_exit(d);
 	put_disk(d->gd);
 }

@@ -21,6 +21,13 @@ struct raftblk_looks {
 	struct list_head list;
 } ____cacheline_aligned_in_smp;
 
+/* The I/O of a scan by LVM, see scan.c.  @since: when it began; protected by gd->open_mutex */
+struct raftblk_trial {
+	struct work_struct work;
+	struct completion done;
+	u64 since;
+};
+
 /**
  * struct raftblk_gendisk - the disk of a volume
  * @gd: referenced until raftblk_blk_put(); openers may keep it longer
@@ -45,6 +52,7 @@ struct raftblk_looks {
  * @upgraded: work that ends a session which only readers have kept
  * @looks: reads into separate pages whose readers have no answer yet, by processor; see look.c
  * @looks_late: work that ends those of @looks that have waited for too long
+ * @trial: shows whether LVM would hang at this disk
  */
 struct raftblk_gendisk {
 	struct gendisk *gd;
@@ -67,6 +75,7 @@ struct raftblk_gendisk {
 	struct work_struct upgraded;
 	struct raftblk_looks looks[RAFTBLK_LOOK_LISTS];
 	struct delayed_work looks_late;
+	struct raftblk_trial trial;
 };
 
 /* bio.c */
@@ -121,6 +130,8 @@ void raftblk_looks_init(struct raftblk_gendisk *d);
 /* open.c */
 
 extern unsigned int raftblk_reader_timeout_ms;
+/* How long a reader waits for a disk or a busy volume, as a multiple of that. */
+#define RAFTBLK_READER_PATIENCE	6
 
 void raftblk_gendisk_init(struct raftblk_gendisk *d);
 int raftblk_gendisk_open(struct gendisk *gd, blk_mode_t mode);
@@ -129,6 +140,12 @@ void raftblk_disk_release(struct gendisk *gd, blk_mode_t mode);
 /* readers.c */
 
 u32 raftblk_readers_count(struct raftblk_gendisk *d);
+
+/* scan.c */
+
+void raftblk_scan_init(struct raftblk_gendisk *d);
+/* A reader opens the disk during a session.  Return -ETIMEDOUT if it is LVM, and would hang. */
+int raftblk_scan_admit(struct raftblk_volume *vol);
 
 /* sysfs.c */
 

@@ -21,8 +21,6 @@
 #include "../base/queue.h"
 #include "blk_internal.h"
 
-/* How long a reader waits for the disk, as a multiple of reader_timeout_ms. */
-#define PATIENCE	6
 /* How often to look for reads that have waited for too long. */
 #define LATE		HZ
 /* Larger reads are not copied in the disk's interrupt. */
@@ -183,7 +181,7 @@ struct bio *raftblk_look_begin(struct raftblk_look *look, struct raftblk_gendisk
  */
 struct bio *raftblk_look(struct raftblk_gendisk *d, struct bio *bio)
 {
-	u64 ms = READ_ONCE(raftblk_reader_timeout_ms);
+	u64 ms = (u64)READ_ONCE(raftblk_reader_timeout_ms) * RAFTBLK_READER_PATIENCE;
 	struct raftblk_look *look;
 	struct bio *own;
 
@@ -194,7 +192,7 @@ struct bio *raftblk_look(struct raftblk_gendisk *d, struct bio *bio)
 		return bio;
 	own = raftblk_look_begin(look, d, bio, bio->bi_bdev,
 				 !ms || READ_ONCE(d->session) ? U64_MAX :
-				 raftblk_now() + ms * PATIENCE * RAFTBLK_NSEC_PER_MSEC, NULL);
+				 raftblk_now() + ms * RAFTBLK_NSEC_PER_MSEC, NULL);
 	if (!own) {
 		kfree(look);
 		return bio;

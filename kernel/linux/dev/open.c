@@ -269,6 +269,8 @@ int raftblk_gendisk_open(struct gendisk *gd, blk_mode_t mode)
 		err = -ENODEV;
 	else if (wants_session(mode, state.shared))
 		err = d->session ? session_join(vol) : session_begin(vol, is_keeper(mode));
+	else if (d->session && !(mode & BLK_OPEN_EXCL))
+		err = raftblk_scan_admit(vol);
 	if (err) {
 		disk_leave(d);
 		return err;
@@ -364,4 +366,5 @@ void raftblk_gendisk_init(struct raftblk_gendisk *d)
 	INIT_WORK(&d->changed, disk_changed_work);
 	INIT_WORK(&d->upgraded, disk_upgraded_work);
 	raftblk_looks_init(d);
+	raftblk_scan_init(d);
 }
