@@ -156,7 +156,8 @@ static int check_find(const struct device *dev, const struct find *f, bool force
 
 	if (ret)
 		return ret;
-	if (find_needs_nobody(f) && !find_is_mixture(f) && !find_is_damaged(f))
+	if (find_needs_nobody(f) && !find_is_mixture(f) && !find_is_damaged(f) &&
+	    !find_is_suspect(f))
 		return fail(EXIT_ERROR, "nothing has to be rescued, because this member needs no other one; "
 			    "run 'raftblk up %s'", dev->path);
 	ret = rescue_check_alone(f) ?: force ? EXIT_OK : find_refuse_damage(dev, f);
