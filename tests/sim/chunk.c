@@ -63,14 +63,28 @@ static void add_blocks(struct disk_op *op, const struct raftblk_chunk_io *io)
 
 /* ---- the member that catches up ---- */
 
+/* In one of eight seeds, the disks are thin volumes, which discard blocks of zeros. */
+static u64 thin_zeros(const struct disk_op *op)
+{
+	u64 zeros = 0;
+	u32 i;
+
+	for (i = 0; sim.seed % 8 == 7 && i < op->nr_pieces; i++)
+		if (!op->piece[i].failed &&
+		    block_is_zero(op->buf + op->piece[i].offset, op->piece[i].nsect * SECTOR))
+			zeros |= 1ULL << op->piece[i].offset / BLOCK_BYTES;
+	return zeros;
+}
+
 static void was_read(struct disk_op *op)
 {
 	struct node *n = op->node;
+	u64 zeros = thin_zeros(op);
 	u32 id = op->a;
 
 	hash_blocks(op, op->ptr);
 	io_end(op);
-	raftblk_replica_chunk_read(&n->rep, node_now(n), id);
+	raftblk_replica_chunk_read(&n->rep, node_now(n), id, zeros);
 	node_run(n);
 }
 
@@ -123,6 +137,7 @@ static void was_written(struct disk_op *op)
 void chunk_write(struct node *n, const struct raftblk_chunk_io *io)
 {
 	struct disk_op *op = io_new(n, DISK_WRITE, io->nsect * SECTOR, was_written);
+	struct raftblk_chunk_io all = *io;
 
 	COUNT(chunks_written);
 	faults_catchup(n);
@@ -130,8 +145,10 @@ void chunk_write(struct node *n, const struct raftblk_chunk_io *io)
 		LOST("node %u: writes chunks, and its disk does not say that it is incomplete",
 		     n->id);
 	op->a = io->id;
-	chunk_fill(op->buf, io);
-	add_blocks(op, io);
+	all.differ |= io->blank;
+	all.zero |= io->blank;
+	chunk_fill(op->buf, &all);
+	add_blocks(op, &all);
 	disk_submit(op);
 }
 

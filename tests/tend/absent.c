@@ -56,6 +56,7 @@ REPLACE_BY(0, member_wait_leader, struct nl *nl, const char *name)
 
 /* lvs_fail() does the guard's work. */
 REPLACE_BY(NOTHING, thin_guard_fork, const char *name)
+REPLACE_BY(NOTHING, thin_guard_look, struct nl *nl, struct nl_volume *vol)
 REPLACE_BY((bool)true, device_is_thin, const char *path)
 REPLACE_BY(NOTHING, device_close, struct device *dev)
 REPLACE_BY(NOTHING, frozen_close, struct frozen *f)

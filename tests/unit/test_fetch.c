@@ -12,14 +12,22 @@ static void catches_up(u32 entries)
 
 /* ---- a member that comes back ---- */
 
+/* The history lists these @blocks of @chunk.  @end: and nothing behind it */
+static void history_lists(u64 chunk, u64 blocks, bool end)
+{
+	const struct raftblk_wire_blocks item = { .chunk = cpu_to_le64(chunk),
+						  .blocks = cpu_to_le64(blocks) };
+
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_BLOCKS, .nr = 1, .list_resp.end = end,
+				   .ctx = sent(RAFTBLK_MSG_LIST_REQ).ctx,
+				   .list_resp.next = end ? 4 : chunk + 1,
+				   .body = &item, .body_bytes = sizeof(item) }, 3);
+}
+
 static void has_missed(u64 blocks)
 {
-	const struct raftblk_wire_blocks item = { .blocks = cpu_to_le64(blocks) };
-
 	catches_up(3);
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_BLOCKS, .nr = 1, .list_resp.end = true,
-				   .ctx = sent(RAFTBLK_MSG_LIST_REQ).ctx, .list_resp.next = 4,
-				   .body = &item, .body_bytes = sizeof(item) }, 3);
+	history_lists(0, blocks, true);
 }
 
 static void answer(struct raftblk_wire_data d)
@@ -56,6 +64,19 @@ REPLICA_TEST(fetch_whole, "catch-up compares a chunk that has changed as a whole
 {
 	has_missed(~0ULL);
 	check(W1->blocks_read == RAFTBLK_CHUNK_BLOCKS);
+}
+
+REPLICA_TEST(fetch_discards, "catch-up discards only zeros that the source has too")
+{
+	catches_up(3);
+	history_lists(0, 0xf, false);
+	W1->thin_zeros = 0x17;
+	answer((struct raftblk_wire_data){ .lost = cpu_to_le64(2) });
+	answer((struct raftblk_wire_data){ .lost = cpu_to_le64(2) });
+	check(W1->count[RAFTBLK_ACT_CHUNK_WRITE] == 1 && W1->discarded == 5);
+	history_lists(1, 2, true);
+	data(1, 50, 7);
+	check(W1->count[RAFTBLK_ACT_CHUNK_WRITE] == 2 && !W1->discarded);
 }
 
 /* ---- a new member ---- */

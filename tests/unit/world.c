@@ -424,9 +424,10 @@ static void complete(struct world *w, struct raftblk_action *a)
 	case RAFTBLK_ACT_CHUNK_READ:
 		w->blocks_read += hweight64(a->io.differ);
 		chunk_hash(w, &a->io);
-		raftblk_replica_chunk_read(&w->rep, now, a->io.id);
+		raftblk_replica_chunk_read(&w->rep, now, a->io.id, w->thin_zeros & a->io.differ);
 		break;
 	case RAFTBLK_ACT_CHUNK_WRITE:
+		w->discarded = a->io.blank;
 		chunk_write(w, &a->io);
 		raftblk_replica_chunk_written(&w->rep, now, a->io.id, status);
 		break;

@@ -44,6 +44,7 @@
  * @map_saved: version of each extent in the map on disk
  * @history: NULL, or the room of the map and the history
  * @blocks_read, @history_read: blocks of data and pages of the history that were read for catch-up
+ * @thin_zeros, @discarded: blocks that a read of a chunk reports as zeros; io.blank of a write
  * @unready: bit 1 << slot: no message can be sent to that member
  * @lost_to: bit 1 << id: messages to that member get lost
  * @data_lost_to: the same, but only for messages that have data
@@ -67,6 +68,7 @@ struct world {
 	u64 map_saved;
 	u8 *history;
 	u64 blocks_read, history_read;
+	u64 thin_zeros, discarded;
 	u8 ring[W_RING_SECTORS * 512];
 	u8 data[W_VOLUME_MAX * 512];
 	u64 room;		/* sectors that the data area can have */

@@ -19,13 +19,16 @@
 
 #define IDLE_MS		10000
 
-/* A member that was made without zeroing has written its own zeros. */
+/*
+ * A member that has never run on a thin pool which zeroes has written its own zeros.  And it may be
+ * on any mapped device, so it needs no answer from the device mapper.
+ */
 static enum thin_health health_for_member(const char *path)
 {
 	enum thin_health health = device_thin_health(path);
 	struct home_disk d;
 
-	if (health == THIN_NOT_ZEROING && home_describe(path, &d) &&
+	if ((health == THIN_NOT_ZEROING || health == THIN_UNKNOWN) && home_describe(path, &d) &&
 	    !(d.super.compat & RAFTBLK_ZEROED_BELOW) && !raftblk_super_in_pool(&d.super))
 		return THIN_HEALTHY;
 	return health;
@@ -74,19 +77,23 @@ int thin_guard_start(const char *path)
 		return fail(REFUSED(DAMAGED), "%s: its thin pool no longer zeroes new blocks, so the volume "
 			    "could show the data of another one; run 'lvchange --zero y' on the thin pool",
 			    path);
+	case THIN_UNKNOWN:
+		return fail(EXIT_ERROR, "%s was not started, because the device mapper does not "
+			    "tell whether its thin pool has failed; when 'dmsetup status' works, "
+			    "run 'raftblk up' again", path);
 	default:
 		return check_repairs(path);
 	}
 }
 
-static void guard_member(struct nl *nl, struct nl_volume *vol)
+void thin_guard_look(struct nl *nl, struct nl_volume *vol)
 {
 	enum thin_health health;
 
 	if (member_is_client(vol) || observe_error(vol) == RAFTBLK_FAULT_SUSPECT)
 		return;
 	health = health_for_member(vol->path);
-	if (health == THIN_HEALTHY)
+	if (health == THIN_HEALTHY || health == THIN_UNKNOWN)
 		return;
 	if (nl_suspect(nl, GROUP_OF(vol)))
 		fail(0, "%s cannot be stopped: %s", vol->path, nl->error);
@@ -108,7 +115,7 @@ static int guard_all(struct nl *nl, const char *name)
 	list_for_each(vol, all) {
 		if (strcmp(vol->has.pool ? vol->pool : vol->name, name))
 			continue;
-		guard_member(nl, vol);
+		thin_guard_look(nl, vol);
 		found = 0;
 	}
 	return found;

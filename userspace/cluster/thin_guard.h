@@ -12,6 +12,10 @@
 /* May the member on @path start?  Return EXIT_OK, or an exit code after an error message. */
 int thin_guard_start(const char *path);
 
+/* Make the member @vol suspect if its thin pool has gone wrong. */
+struct nl_volume;
+void thin_guard_look(struct nl *nl, struct nl_volume *vol);
+
 /*
  * Stop the members of the volume or pool @name whenever their thin pool goes wrong.  This returns
  * an exit code when @name is down.

@@ -120,6 +120,7 @@ enum thin_health {
 	THIN_HEALTHY,		/* or the device is no thin volume */
 	THIN_FAILED,		/* the thin pool has failed, needs a check, or is read-only */
 	THIN_NOT_ZEROING,
+	THIN_UNKNOWN,		/* the device mapper does not answer */
 };
 
 enum thin_health device_thin_health(const char *path);

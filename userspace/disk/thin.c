@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/sysmacros.h>
+#include <unistd.h>
 
 #include "../lib/file.h"
 #include "../lib/terminal.h"
@@ -35,17 +36,17 @@ struct thin {
 };
 
 /*
- * Does the device consist of a single target of @type?  @a->text then has its status, or its
- * arguments with DM_STATUS_TABLE_FLAG.  Those of other targets may hold a key, so they are wiped,
- * here and in the kernel.
+ * Does the device consist of a single target of @type?  Return 1 or 0, or -1 if there is no answer.
+ * After 1, @a->text has the target's status, or its arguments with DM_STATUS_TABLE_FLAG.  Those of
+ * other targets may hold a key, so they are wiped, here and in the kernel.
  */
-static bool dm_is(dev_t dev, const char *type, u32 flags, struct dm_answer *a)
+static int dm_ask(dev_t dev, const char *type, u32 flags, struct dm_answer *a)
 {
 	int fd __close = open(CONTROL, O_RDWR | O_CLOEXEC);
-	bool is;
+	int is;
 
 	if (fd < 0)
-		return false;
+		return -1;
 	*a = (struct dm_answer){
 		.io = {
 			.version = { DM_VERSION_MAJOR },
@@ -55,11 +56,27 @@ static bool dm_is(dev_t dev, const char *type, u32 flags, struct dm_answer *a)
 			.dev = dev,
 		},
 	};
-	is = !ioctl(fd, DM_TABLE_STATUS, a) && !(a->io.flags & DM_BUFFER_FULL_FLAG) &&
-	     a->io.target_count == 1 && !strcmp(a->target.target_type, type);
-	if (!is)
+	is = ioctl(fd, DM_TABLE_STATUS, a) ? -1 :
+	     !(a->io.flags & DM_BUFFER_FULL_FLAG) && a->io.target_count == 1 &&
+	     !strcmp(a->target.target_type, type);
+	if (is <= 0)
 		explicit_bzero(a, sizeof(*a));
 	return is;
+}
+
+static bool dm_is(dev_t dev, const char *type, u32 flags, struct dm_answer *a)
+{
+	return dm_ask(dev, type, flags, a) > 0;
+}
+
+/* A mapped device may be thin, unless the device mapper says that it is something else. */
+static bool may_be_thin(dev_t dev)
+{
+	struct dm_answer a;
+	char path[64];
+
+	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/dm", major(dev), minor(dev));
+	return !access(path, F_OK) && dm_ask(dev, "thin", DM_STATUS_TABLE_FLAG, &a);
 }
 
 /* The arguments of a thin device are its pool, its number and, if it has one, its origin. */
@@ -109,7 +126,7 @@ enum thin_health device_thin_health(const char *path)
 	struct thin t;
 
 	if (!thin_find(path, &t) || !dm_is(t.pool, "thin-pool", DM_NOFLUSH_FLAG, &a))
-		return THIN_HEALTHY;
+		return may_be_thin(block_number(path)) ? THIN_UNKNOWN : THIN_HEALTHY;
 	if (strstr(a.text, "Fail") || strstr(a.text, "Error") || strstr(a.text, " ro ") ||
 	    strstr(a.text, "needs_check"))
 		return THIN_FAILED;

@@ -20,6 +20,7 @@
 
 #include "../cluster/ask.h"
 #include "../cluster/attached.h"
+#include "../cluster/thin_guard.h"
 #include "../disk/mounts.h"
 #include "../disk/openers.h"
 #include "../lib/address.h"
@@ -379,6 +380,9 @@ static int take_down(struct nl *nl, struct nl_volume *vol, enum down_mode mode, 
 	snprintf(l.device, sizeof(l.device), "/dev/raftblk%" PRIu64, vol->minor);
 	if (member_is_client(vol) && !vol->has.pool)
 		attached_renew(nl, l.name);
+	/* The thin pool may be the cause.  Once that is closed, its status no longer shows it. */
+	if (vol->fault == -EIO)
+		thin_guard_look(nl, vol);
 	if (!force && for_long)
 		err = refuse_if_needed(&l);
 	if (!err)

@@ -15,6 +15,7 @@
  * @nsect: length.  Only the last block may be shorter than RAFTBLK_BLOCK_SECTORS
  * @differ: bit i: read or write block i; the others are left alone
  * @zero: for writes: which of these blocks are zeros; the others are in @payload, in order
+ * @blank: for RAFTBLK_ACT_CHUNK_WRITE: other blocks that are zeros already, and may be discarded
  * @payload: for writes; valid until the end is reported, may be NULL
  * @zeroed: for RAFTBLK_ACT_CHUNK_SERVE: all blocks of the requester are zeros; @hash is not used
  * @key: key of the hashes
@@ -29,6 +30,7 @@ struct raftblk_chunk_io {
 	u32 nsect;
 	u64 differ;
 	u64 zero;
+	u64 blank;
 	struct raftblk_payload *payload;
 	bool zeroed;
 	struct raftblk_hash_key key;

@@ -388,8 +388,9 @@ void raftblk_replica_history_found(struct raftblk_replica *rep, const void *page
  * @id: from the action.  _chunk_read() has no status: if a block is unreadable, its hash is 0.  An
  *	error in _chunk_served() is sent to the member that asked for the chunk.  An error in
  *	_chunk_written() stops this member.
+ * @zeros: blocks that have read as zeros, if a discard can give their room back; otherwise 0
  */
-void raftblk_replica_chunk_read(struct raftblk_replica *rep, u64 now, u32 id);
+void raftblk_replica_chunk_read(struct raftblk_replica *rep, u64 now, u32 id, u64 zeros);
 void raftblk_replica_chunk_written(struct raftblk_replica *rep, u64 now, u32 id, int status);
 void raftblk_replica_chunk_served(struct raftblk_replica *rep, u64 now, u32 id,
 				  const struct raftblk_chunk_diff *diff, int status);

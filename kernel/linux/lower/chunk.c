@@ -102,10 +102,22 @@ static void read_submit(struct raftblk_copy *copy, struct raftblk_chunk_op *op,
 
 	raftblk_io_begin(copy->lower, &op->io, kind);
 	op->io.then = &op->work;
+	/* A hole that another member copies would stay there. */
+	op->io.needs_probe = kind == RAFTBLK_ACT_CHUNK_SERVE && copy->lower->probe.sector &&
+			     !raftblk_replica_ckpt_covers(&copy->replica, op->what.sector);
 	if (raftblk_io_admit(copy->lower, &op->io))
 		add_wanted(&c, op);
 	raftblk_chain_submit(&c);
 	raftblk_io_end(&op->io);
+}
+
+static void hash_block(struct raftblk_chunk_op *op, u32 i)
+{
+	const void *block = payload_at(op->payload, block_offset(op, i));
+
+	op->hash[i] = block_hash(op, block, block_bytes(op, i));
+	if (op->io.copy->thin && !memchr_inv(block, 0, block_bytes(op, i)))
+		op->zeros |= BIT_ULL(i);
 }
 
 static void hash_work(struct work_struct *work)
@@ -119,8 +131,7 @@ static void hash_work(struct work_struct *work)
 		if (raftblk_group_is_stopped(&op->io.copy->grp))
 			break;
 		if (has_block(op->what.differ, i))
-			op->hash[i] = block_hash(op, payload_at(op->payload, block_offset(op, i)),
-						 block_bytes(op, i));
+			hash_block(op, i);
 	}
 	raftblk_io_hand_over(&op->io);
 }
@@ -185,6 +196,7 @@ static void chunk_read(struct raftblk_copy *copy, const struct raftblk_action *a
 
 	op->what = act->io;
 	op->bad = 0;
+	op->zeros = 0;
 	memset(op->hash, 0, sizeof(op->hash));
 	INIT_WORK(&op->work, hash_work);
 	raftblk_io_try(copy, &op->io, RAFTBLK_ACT_CHUNK_READ);
@@ -205,7 +217,7 @@ static void chunk_read_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 
 	copy->lower->chunk_reads -= !!op->payload;
 	give_hashes(op);
-	raftblk_replica_chunk_read(&copy->replica, raftblk_now(), op->what.id);
+	raftblk_replica_chunk_read(&copy->replica, raftblk_now(), op->what.id, op->zeros);
 }
 
 const struct raftblk_io_type raftblk_io_chunk_read = {
@@ -251,9 +263,6 @@ static void compare_work(struct work_struct *work)
 	struct raftblk_chunk_op *op = container_of(work, struct raftblk_chunk_op, work);
 	struct raftblk_chunk_diff *d = &op->diff;
 
-	/* A hole that another member copies would stay there. */
-	if (!op->io.status && op->recent)
-		op->io.status = raftblk_probe(op->io.copy->lower);
 	if (!op->io.status)
 		compare_chunk(op);
 	if (d->bytes) {
@@ -277,8 +286,6 @@ static void chunk_serve(struct raftblk_copy *copy, const struct raftblk_action *
 	struct raftblk_chunk_op *op = &copy->lower->serve[what->id];
 
 	op->what = *what;
-	op->recent = copy->lower->probe.sector &&
-		     !raftblk_replica_ckpt_covers(&copy->replica, what->sector);
 	memset(&op->diff, 0, sizeof(op->diff));
 	memcpy(op->hash, what->hash, sizeof(op->hash));
 	op->payload = blocks_alloc(copy, op, false);
@@ -294,6 +301,11 @@ static void chunk_serve_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
 
+	/* The probe may have failed after the comparison. */
+	if (io->status) {
+		raftblk_payload_put(op->diff.payload);
+		memset(&op->diff, 0, sizeof(op->diff));
+	}
 	if (io->kind == RAFTBLK_ACT_CHUNK_HASH)
 		give_hashes(op);
 	else
@@ -313,22 +325,28 @@ const struct raftblk_io_type raftblk_io_chunk_hash = {
 
 /* ---- writing what was fetched ---- */
 
+/* Take the first blocks out of @mask that follow each other on the device. */
+static void take_run(const struct raftblk_chunk_op *op, u64 *mask, struct raftblk_run *run)
+{
+	u32 i = __ffs64(*mask);
+
+	*run = (struct raftblk_run){ .sector = block_sector(op, i) };
+	do {
+		*mask &= ~BIT_ULL(i);
+		run->nsect += block_bytes(op, i++) >> SECTOR_SHIFT;
+	} while (i < nr_blocks(op) && has_block(*mask, i) &&
+		 block_sector(op, i) == run->sector + run->nsect);
+}
+
 /* Let the device zero the blocks, so that a thin device stays thin. */
 static void write_zeros_by_device(struct raftblk_copy *copy, struct raftblk_chunk_op *op)
 {
-	u32 i, first = 0, nsect = 0;
+	u64 zeros = op->what.zero;
+	struct raftblk_run run;
 
-	for (i = 0; i < nr_blocks(op); i++) {
-		if (!has_block(op->what.zero, i))
-			continue;
-		if (!nsect)
-			first = i;
-		nsect += block_bytes(op, i) >> SECTOR_SHIFT;
-		if (i + 1 < nr_blocks(op) && has_block(op->what.zero, i + 1) &&
-		    block_sector(op, i + 1) == block_sector(op, first) + nsect)
-			continue;
-		raftblk_range_submit(&op->io, REQ_OP_WRITE_ZEROES, block_sector(op, first), nsect);
-		nsect = 0;
+	while (zeros) {
+		take_run(op, &zeros, &run);
+		raftblk_range_submit(&op->io, REQ_OP_WRITE_ZEROES, run.sector, run.nsect);
 	}
 }
 
@@ -369,6 +387,65 @@ static void write_start(struct raftblk_copy *copy, struct raftblk_chunk_op *op)
 	write_blocks(op, REQ_OP_WRITE | RAFTBLK_BACKGROUND_OPF);
 }
 
+static void write_again(struct raftblk_copy *copy, struct raftblk_chunk_op *op)
+{
+	op->io.status = 0;
+	atomic_set(&op->io.bios, 1);
+	write_start(copy, op);
+	raftblk_io_end(&op->io);
+}
+
+/*
+ * On a thin volume, discard the blocks of the thin pool that are to be all zeros.  Written zeros
+ * would keep their room, or take new room beside a snapshot.  Return false if there are none.
+ *
+ * Nobody reads from a member that catches up, and entries for this chunk wait.
+ */
+static bool discard_zeros(struct raftblk_copy *copy, struct raftblk_chunk_op *op)
+{
+	u64 zeros = copy->thin && op->by_pages ? op->what.zero | op->what.blank : 0;
+	struct raftblk_thin_piece piece;
+	struct raftblk_run run;
+	u32 done;
+
+	op->block = RAFTBLK_CHUNK_BLOCKS;
+	while (zeros) {
+		take_run(op, &zeros, &run);
+		for (done = 0; done < run.nsect; done += piece.nsect) {
+			raftblk_thin_piece(op->io.dev->bdev, run.sector + done, run.nsect - done,
+					   &piece);
+			if (piece.discard)
+				raftblk_range_submit(&op->io, REQ_OP_DISCARD, run.sector + done,
+						     piece.nsect);
+			op->discarding |= piece.discard;
+		}
+	}
+	op->unchecked = op->what.zero;
+	return op->discarding;
+}
+
+/*
+ * A discard may succeed without freeing anything, see thin.c.  So its result does not count.  Read
+ * each block that had other data, and then write all that is not known to be right.
+ */
+static void check_discard(struct raftblk_copy *copy, struct raftblk_chunk_op *op)
+{
+	if (op->block < RAFTBLK_CHUNK_BLOCKS && !op->io.status &&
+	    !memchr_inv(op->check, 0, block_bytes(op, op->block)))
+		op->what.differ &= ~BIT_ULL(op->block);
+	if (!op->unchecked) {
+		op->discarding = false;
+		write_again(copy, op);
+		return;
+	}
+	op->block = __ffs64(op->unchecked);
+	op->unchecked &= ~BIT_ULL(op->block);
+	op->io.status = 0;
+	atomic_set(&op->io.bios, 1);
+	raftblk_buf_submit(&op->io, REQ_OP_READ, block_sector(op, op->block), op->check,
+			   block_bytes(op, op->block));
+}
+
 static void chunk_write(struct raftblk_copy *copy, const struct raftblk_action *act)
 {
 	const struct raftblk_chunk_io *what = &act->io;
@@ -376,11 +453,12 @@ static void chunk_write(struct raftblk_copy *copy, const struct raftblk_action *
 
 	op->what = *what;
 	op->by_pages = !raftblk_zeroes_by_device(copy->lower);
+	op->discarding = false;
 	copy->grp.count[RAFTBLK_A_STATS_FETCHES]++;
 	if (what->payload)
 		copy->grp.count[RAFTBLK_A_STATS_FETCH_BYTES] += what->payload->bytes;
 	raftblk_io_begin(copy->lower, &op->io, RAFTBLK_ACT_CHUNK_WRITE);
-	if (raftblk_io_admit(copy->lower, &op->io))
+	if (raftblk_io_admit(copy->lower, &op->io) && !discard_zeros(copy, op))
 		write_start(copy, op);
 	raftblk_io_end(&op->io);
 }
@@ -433,14 +511,15 @@ static bool chunk_write_goes_on(struct raftblk_copy *copy, struct raftblk_io *io
 {
 	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
 
+	if (op->discarding) {
+		check_discard(copy, op);
+		return true;
+	}
 	if (!op->io.status || !op->what.zero || op->by_pages)
 		return false;
 	raftblk_zero_failed(copy, &op->io);
 	op->by_pages = true;
-	op->io.status = 0;
-	atomic_set(&op->io.bios, 1);
-	write_start(copy, op);
-	raftblk_io_end(&op->io);
+	write_again(copy, op);
 	return true;
 }
 

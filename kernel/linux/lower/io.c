@@ -15,10 +15,17 @@ void raftblk_io_begin(struct raftblk_lower *lower, struct raftblk_io *io,
 	io->status = 0;
 	io->flush_after = false;
 	io->flushing = false;
+	io->needs_probe = false;
 	io->then = NULL;
 	atomic_set(&io->bios, 1);
 	if (!io->dev->inflight++)
 		WRITE_ONCE(*io->dev->waits, jiffies ?: 1);
+}
+
+void raftblk_io_uncount(struct raftblk_io *io)
+{
+	if (!--io->dev->inflight)
+		WRITE_ONCE(*io->dev->waits, 0);
 }
 
 bool raftblk_io_admit(struct raftblk_lower *lower, struct raftblk_io *io)
@@ -82,8 +89,7 @@ static void flush(struct raftblk_copy *copy, const struct raftblk_action *act)
 
 	copy->grp.count[RAFTBLK_A_STATS_FLUSHES]++;
 	raftblk_io_begin(lower, io, act->type);
-	if (lower->probe.sector)
-		io->then = &lower->probe.flushed;
+	io->needs_probe = lower->probe.sector;
 	if (raftblk_io_admit(lower, io))
 		submit_flush(io);
 	raftblk_io_end(io);
@@ -127,6 +133,15 @@ void raftblk_lower_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 	bool ran = !copy->replica.fault;
 
 	WRITE_ONCE(*io->dev->waits, jiffies ?: 1);
+	if (io == &lower->probe.io) {
+		raftblk_probe_step_ended(lower);
+		return;
+	}
+	if (io->needs_probe && !io->status) {
+		io->needs_probe = false;
+		raftblk_probe_await(lower, io);
+		return;
+	}
 	if (io->flush_after && !io->status) {
 		io->flush_after = false;
 		io->flushing = true;
@@ -139,8 +154,7 @@ void raftblk_lower_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 		raftblk_replica_disk_moves(&copy->replica, raftblk_now());
 		return;
 	}
-	if (!--io->dev->inflight)
-		WRITE_ONCE(*io->dev->waits, 0);
+	raftblk_io_uncount(io);
 	if (io->status == RAFTBLK_FAULT_SUSPECT) {
 		raftblk_replica_disk_fails(&copy->replica, raftblk_now(), io->status);
 	} else if (io->status) {

@@ -39,6 +39,8 @@ static int lower_alloc(struct raftblk_lower *lower)
 		lower->log[i].header = *buf++;
 	for (i = 0; i < RAFTBLK_REPAIR_LOOKS; i++)
 		lower->repair[i].buf = *buf++;
+	for (i = 0; i < RAFTBLK_FETCH_SLOTS; i++)
+		lower->fetch[i].check = *buf++;
 	for (i = 0; i < RAFTBLK_VMAP_WRITES; i++) {
 		lower->map[i].buf = *buf++;
 		llist_add(&lower->map[i].io.node, &lower->map_free);
@@ -190,7 +192,7 @@ void raftblk_lower_close(struct raftblk_copy *copy)
 {
 	struct raftblk_lower *lower = copy->lower;
 
-	flush_work(&lower->probe.stopped);
+	flush_work(&lower->probe.mark);
 	copy->lower = NULL;
 	WARN_ON_ONCE(lower->main.inflight || lower->apart.inflight);
 	if (lower->log_dev == &lower->apart)

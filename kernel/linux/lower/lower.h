@@ -30,12 +30,13 @@ struct raftblk_copy;
 /**
  * struct raftblk_io - an operation in flight; part of a larger struct
  * @node: in grp->ended, or in a list of struct raftblk_lower while the operation is unused or waits
- *	for memory
+ *	for memory or for a probe
  * @dev: the device at which it is counted; @failed: the one that @status is about
  * @bios: bios in flight, plus one while more are being submitted
  * @status: 0 or the first error, -errno
  * @flush_after: the data was written without FUA, so a flush must follow before it is durable
  * @flushing: that flush has begun
+ * @needs_probe: the result counts only if a probe of the thin pool passes afterwards
  * @then: NULL, or work that processes the data before the worker gets the operation.  The work
  *	ends with raftblk_io_hand_over()
  */
@@ -49,6 +50,7 @@ struct raftblk_io {
 	int status;
 	bool flush_after;
 	bool flushing;
+	bool needs_probe;
 	struct work_struct *then;
 };
 
@@ -112,8 +114,6 @@ struct block_device *raftblk_lower_log_bdev(struct raftblk_copy *copy);
 /* Read, or write with FUA, and wait until that is complete.  @buf may come from vmalloc(). */
 int raftblk_lower_read_sync(struct block_device *bdev, u64 sector, void *buf, u32 bytes);
 int raftblk_lower_write_sync(struct block_device *bdev, u64 sector, void *buf, u32 bytes);
-/* The same without FUA. */
-int raftblk_lower_write_cached(struct block_device *bdev, u64 sector, void *buf, u32 bytes);
 
 /* Worker only: the device may have lost data.  Stop the member, and mark its superblock. */
 void raftblk_lower_condemn(struct raftblk_copy *copy);

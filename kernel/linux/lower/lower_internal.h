@@ -93,10 +93,13 @@ struct raftblk_apply_io {
  * @hash: READ, HASH: the result; SERVE: hashes of the other member's blocks
  * @diff: SERVE: the result
  * @by_pages: WRITE, REPAIR_WRITE: write zeros as data
- * @recent: SERVE: no checkpoint covers the last write to the chunk
+ * @zeros: READ: the blocks that are all zeros, if the device is thin
+ * @discarding: WRITE: zeros are being discarded on a thin volume, or read afterwards
+ * @unchecked: WRITE: the blocks that are still to be read then
+ * @check: WRITE: buffer for one of these blocks
  * @vec: list of pages for the bios, see struct raftblk_bio_chain
  * @buf: REPAIR_LOOK, and READ after an error: buffer for one block
- * @block, @bad: the same: the block being read, and the unreadable ones
+ * @block, @bad: the same: the block being read, and the unreadable ones.  WRITE uses @block too
  */
 struct raftblk_chunk_op {
 	struct raftblk_io io;
@@ -106,7 +109,10 @@ struct raftblk_chunk_op {
 	u64 hash[RAFTBLK_CHUNK_BLOCKS];
 	struct raftblk_chunk_diff diff;
 	bool by_pages;
-	bool recent;
+	u64 zeros;
+	bool discarding;
+	u64 unchecked;
+	void *check;
 	struct bio_vec vec[RAFTBLK_CHUNK_BLOCKS];
 	void *buf;
 	u32 block;
@@ -144,26 +150,44 @@ struct raftblk_mark_op {
 	void *buf;			/* RAFTBLK_META_BYTES */
 };
 
+enum raftblk_probe_step {
+	RAFTBLK_PROBE_IDLE,
+	RAFTBLK_PROBE_SPARE,		/* allocate the spare block; once after each start */
+	RAFTBLK_PROBE_WRITE,
+	RAFTBLK_PROBE_DISCARD,
+	RAFTBLK_PROBE_READ,
+};
+
 /**
- * struct raftblk_probe - the check of the thin pool, see probe.c
+ * struct raftblk_probe - the check of the thin pool, see probe.c; only the worker uses it
  * @sector: the block that a probe uses; 0: there are no probes
- * @lock: held during a probe, and protects the fields below.  It is taken before super_lock, and
- *	never by the worker
- * @begun: counts the probes; also read without @lock
- * @failed: a probe has failed, so all later ones do
- * @condemned: userspace has said that the device is suspect.  The worker sets it without @lock
- * @flushed: probes after the flush of a checkpoint
- * @stopped: probes after the member has stopped, only to mark the superblock
+ * @spare: the spare block; 0: the head has no room for one
+ * @has_spare: the spare block was written since the start
+ * @step: the step that is in progress
+ * @attempts: how many discards the block has survived
+ * @had_error: a step has failed, so the remaining steps use @spare
+ * @served: the operations that wait for the running probe
+ * @waiting: those that wait for the next one
+ * @again: the next probe is due even if no operation waits
+ * @condemned: userspace has said that the device is suspect
+ * @fault: 0, or the error with which the member has stopped.  Then all later probes fail with it
+ * @mark: sets RAFTBLK_SUSPECT in the superblocks.  It is queued once, and then owns @buf
  */
 struct raftblk_probe {
+	struct raftblk_io io;
 	u32 sector;
-	struct mutex lock;	/* see above */
-	unsigned long begun;
-	bool failed;
+	u32 spare;
+	bool has_spare;
+	enum raftblk_probe_step step;
+	u32 attempts;
+	bool had_error;
+	struct llist_node *served;
+	struct llist_head waiting;
+	bool again;
 	bool condemned;
+	int fault;
 	void *buf;			/* RAFTBLK_META_BYTES */
-	struct work_struct flushed;
-	struct work_struct stopped;
+	struct work_struct mark;
 };
 
 #define RAFTBLK_SCRUB_BYTES	(RAFTBLK_SCRUB_BLOCKS * RAFTBLK_META_BYTES)
@@ -225,8 +249,8 @@ enum raftblk_bio_kind {
  * @load_free, @apply_free, @map_free: elements of @load, @apply and @map that are not in use.  The
  *	replica never needs more than there are, so the worker need not check for an empty list
  * @starved: operations that wait for memory for their data, newest first
- * @buf: buffers of RAFTBLK_META_BYTES: one for each element of @log, @map and @repair, two for
- *	those elements of @meta that write slots, and one each for @mark, @probe and @test
+ * @buf: buffers of RAFTBLK_META_BYTES: one for each element of @log, @map, @fetch and @repair, two
+ *	for those elements of @meta that write slots, and one each for @mark, @probe and @test
  * @test: see raftblk_lower_test_read()
  * @sections: RAFTBLK_SECTIONS_BYTES for the sections of the checkpoint that is being written
  * @super_lock: held while a superblock is read, changed and written; never taken by the worker
@@ -262,7 +286,8 @@ struct raftblk_lower {
 	struct llist_head apply_free;
 	struct llist_head map_free;
 	struct llist_head starved;
-	void *buf[RAFTBLK_LOG_WRITES + 5 + RAFTBLK_VMAP_WRITES + RAFTBLK_REPAIR_LOOKS];
+	void *buf[RAFTBLK_LOG_WRITES + 5 + RAFTBLK_VMAP_WRITES + RAFTBLK_REPAIR_LOOKS +
+		  RAFTBLK_FETCH_SLOTS];
 	void *sections;
 	struct mutex super_lock;	/* see above */
 	struct raftblk_log_io log[RAFTBLK_LOG_WRITES];	/* by id, as in struct raftblk_log */
@@ -329,6 +354,8 @@ void raftblk_io_end(struct raftblk_io *io);
 /* Pass an ended operation to the worker.  Any context.  The caller must not touch @io any more. */
 void raftblk_io_hand_over(struct raftblk_io *io);
 void raftblk_io_fail(struct raftblk_io *io, int err);
+/* Worker: the last step has ended, so the operation is no longer in flight. */
+void raftblk_io_uncount(struct raftblk_io *io);
 
 /* bio.c.  Worker only, except for the first three. */
 
@@ -399,8 +426,13 @@ int raftblk_thin_zero_sync(struct raftblk_copy *copy, u64 sector, u32 *nsect);
 void raftblk_probe_init(struct raftblk_lower *lower);
 /* Call this when the superblock is known.  Return false if the device cannot be probed. */
 bool raftblk_probe_place(struct raftblk_copy *copy);
-/* Not for the worker.  Return 0 if no write so far was dropped, or RAFTBLK_FAULT_SUSPECT. */
-int raftblk_probe(struct raftblk_lower *lower);
+/*
+ * Worker: hold @io back until a probe has ended, and then hand it over again.  Its status is 0 if
+ * no write so far was dropped.  Otherwise the member has stopped, with -EIO or as suspect.
+ */
+void raftblk_probe_await(struct raftblk_lower *lower, struct raftblk_io *io);
+/* Worker: the bios of lower->probe.io have ended. */
+void raftblk_probe_step_ended(struct raftblk_lower *lower);
 /* Worker: the member has stopped.  Mark its superblock if the thin pool is the cause. */
 void raftblk_probe_after_fault(struct raftblk_lower *lower);
 

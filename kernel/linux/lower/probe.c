@@ -10,6 +10,13 @@
  *
  * A failed thin pool stays read-only until it is closed.  So a probe that succeeds proves that no
  * earlier write was dropped.
+ *
+ * An error proves nothing: dm-thin also gives EIO if the disk refuses the new block.  Only a block
+ * that survives its discard shows a failed thin pool.  So the member keeps a spare block allocated,
+ * and discards that block after an error.
+ *
+ * Writes wait for the probe when the log is full.  So it never sleeps, and uses the member's own
+ * bios.  The worker begins each step when the last one has ended.
  */
 #include <linux/sched/mm.h>
 
@@ -22,52 +29,29 @@
 /* dm-thin skips a discard without an error if it is short of memory. */
 #define ATTEMPTS	3
 
-/* Return the first sector of the last whole block in the head, or 0 if there is no unused one. */
-static u32 probe_sector(const struct raftblk_copy *copy)
+static u32 block_sectors(const struct raftblk_lower *lower)
 {
-	struct block_device *bdev = copy->lower->main.bdev;
-	u32 block = bdev_discard_granularity(bdev) >> SECTOR_SHIFT;
-	struct raftblk_thin_piece piece;
-	u32 sector;
+	return bdev_discard_granularity(lower->main.bdev) >> SECTOR_SHIFT;
+}
 
-	if (!copy->thin || !block || block > RAFTBLK_RING_START ||
-	    copy->grp.super.ring_start < RAFTBLK_RING_START)
+/* Return the first sector of the last whole block before @end, or 0 if there is no unused one. */
+static u32 unused_block(const struct raftblk_copy *copy, u32 end)
+{
+	u32 sector, block = block_sectors(copy->lower);
+	struct raftblk_thin_piece piece;
+
+	if (!copy->thin || !block || block > end || copy->grp.super.ring_start < RAFTBLK_RING_START)
 		return 0;
-	sector = rounddown(RAFTBLK_RING_START, block) - block;
-	raftblk_thin_piece(bdev, sector, block, &piece);
+	sector = rounddown(end, block) - block;
+	raftblk_thin_piece(copy->lower->main.bdev, sector, block, &piece);
 	return piece.discard && sector >= UNUSED_SECTOR ? sector : 0;
 }
 
-static bool probe_once(struct raftblk_lower *lower)
-{
-	struct block_device *bdev = lower->main.bdev;
-	u32 block = bdev_discard_granularity(bdev) >> SECTOR_SHIFT;
-	struct raftblk_probe *p = &lower->probe;
-	int err;
-
-	raftblk_thin_mark(lower->copy, p->buf);
-	err = raftblk_lower_write_cached(bdev, p->sector, p->buf, RAFTBLK_MARK_BYTES);
-	/* Only a thin pool that is full, and otherwise well, gives this error. */
-	if (err == -ENOSPC)
-		return true;
-	return !err && !blkdev_issue_discard(bdev, p->sector, block, GFP_NOIO) &&
-	       !raftblk_lower_read_sync(bdev, p->sector, p->buf, RAFTBLK_MARK_BYTES) &&
-	       !memchr_inv(p->buf, 0, RAFTBLK_MARK_BYTES);
-}
-
-static bool probe_passes(struct raftblk_lower *lower)
-{
-	int i;
-
-	for (i = 0; i < ATTEMPTS; i++)
-		if (probe_once(lower))
-			return true;
-	return false;
-}
-
 /* A failed thin pool still takes this write, unless a snapshot shares the block. */
-static void mark_suspect(struct raftblk_lower *lower)
+static void mark_suspect(struct work_struct *work)
 {
+	struct raftblk_lower *lower = container_of(work, struct raftblk_lower, probe.mark);
+	unsigned int noio = memalloc_noio_save();
 	struct raftblk_copy *copy = lower->copy;
 	int err;
 
@@ -77,69 +61,176 @@ static void mark_suspect(struct raftblk_lower *lower)
 					copy->grp.super.compat | RAFTBLK_SUSPECT);
 	mutex_unlock(&lower->super_lock);
 	memzero_explicit(lower->probe.buf, RAFTBLK_META_BYTES);
+	memalloc_noio_restore(noio);
 	if (err)
 		grp_err(&copy->grp, "%s may have lost data, but its superblock cannot note that: error %d; if its thin pool needs a repair, replace this member afterwards\n",
 			copy->path, -err);
 }
 
-int raftblk_probe(struct raftblk_lower *lower)
+/* Stop the member with @fault.  No probe is running, and none will run again. */
+static void stop_member(struct raftblk_lower *lower, int fault)
 {
 	struct raftblk_probe *p = &lower->probe;
-	unsigned int noio = memalloc_noio_save();
-	unsigned long begun = READ_ONCE(p->begun);
-	bool failed;
 
-	mutex_lock(&p->lock);
-	/* A probe that has begun while the caller waited for the lock serves the caller too. */
-	if (!p->failed && (p->begun == begun || READ_ONCE(p->condemned))) {
-		WRITE_ONCE(p->begun, p->begun + 1);
-		p->failed = READ_ONCE(p->condemned) || !probe_passes(lower);
-		if (p->failed)
-			mark_suspect(lower);
+	if (fault == RAFTBLK_FAULT_SUSPECT && p->fault != fault)
+		queue_work(raftblk_wq[RAFTBLK_WQ_LOWER], &p->mark);
+	p->fault = fault;
+	raftblk_replica_disk_fails(&lower->copy->replica, raftblk_now(), fault);
+}
+
+static void step_submit(struct raftblk_lower *lower, enum raftblk_probe_step step)
+{
+	struct raftblk_probe *p = &lower->probe;
+	struct raftblk_bio_chain c = {
+		.io = &p->io,
+		.opf = (step == RAFTBLK_PROBE_READ ? REQ_OP_READ : REQ_OP_WRITE) |
+		       RAFTBLK_BACKGROUND_OPF,
+		.sector = step == RAFTBLK_PROBE_SPARE || p->had_error ? p->spare : p->sector,
+		.vecs = 1,
+	};
+
+	p->step = step;
+	p->io.status = 0;
+	atomic_set(&p->io.bios, 1);
+	if (step == RAFTBLK_PROBE_DISCARD) {
+		raftblk_range_submit(&p->io, REQ_OP_DISCARD, c.sector, block_sectors(lower));
+	} else {
+		raftblk_thin_mark(lower->copy, p->buf);
+		raftblk_chain_add(&c, virt_to_page(p->buf), offset_in_page(p->buf),
+				  RAFTBLK_MARK_BYTES);
+		raftblk_chain_submit(&c);
 	}
-	failed = p->failed;
-	mutex_unlock(&p->lock);
-	memalloc_noio_restore(noio);
-	return failed ? RAFTBLK_FAULT_SUSPECT : 0;
+	raftblk_io_end(&p->io);
 }
 
-static void flushed_work(struct work_struct *work)
+static void probe_begin(struct raftblk_lower *lower)
 {
-	struct raftblk_lower *lower = container_of(work, struct raftblk_lower, probe.flushed);
-	struct raftblk_io *io = &lower->meta[RAFTBLK_ACT_FLUSH].io;
+	struct raftblk_probe *p = &lower->probe;
 
-	if (!io->status)
-		io->status = raftblk_probe(lower);
-	raftblk_io_hand_over(io);
+	p->served = llist_del_all(&p->waiting);
+	p->attempts = 0;
+	raftblk_io_begin(lower, &p->io, RAFTBLK_ACT_FLUSH);
+	step_submit(lower, p->spare && !p->has_spare ? RAFTBLK_PROBE_SPARE : RAFTBLK_PROBE_WRITE);
 }
 
-static void stopped_work(struct work_struct *work)
+static void release(struct llist_node *ios, int status)
 {
-	raftblk_probe(container_of(work, struct raftblk_lower, probe.stopped));
+	struct raftblk_io *io, *next;
+
+	llist_for_each_entry_safe(io, next, ios, node) {
+		io->status = status;
+		raftblk_io_hand_over(io);
+	}
+}
+
+/* @fault: 0 if the probe has passed */
+static void probe_end(struct raftblk_lower *lower, int fault)
+{
+	struct raftblk_probe *p = &lower->probe;
+
+	p->step = RAFTBLK_PROBE_IDLE;
+	raftblk_io_uncount(&p->io);
+	if (fault || p->condemned) {
+		stop_member(lower, p->condemned ? RAFTBLK_FAULT_SUSPECT : fault);
+		release(llist_del_all(&p->waiting), p->fault);
+	}
+	release(p->served, p->fault);
+	if (!llist_empty(&p->waiting) || (p->again && !p->fault))
+		probe_begin(lower);
+	p->again = false;
+}
+
+/* The member stops in any case.  The spare block decides whether it is suspect. */
+static void step_failed(struct raftblk_lower *lower)
+{
+	struct raftblk_probe *p = &lower->probe;
+
+	if (p->had_error || !p->spare) {
+		probe_end(lower, -EIO);
+		return;
+	}
+	p->had_error = true;
+	p->attempts = 0;
+	step_submit(lower, RAFTBLK_PROBE_DISCARD);
+}
+
+static void block_was_read(struct raftblk_lower *lower)
+{
+	struct raftblk_probe *p = &lower->probe;
+
+	if (!memchr_inv(p->buf, 0, RAFTBLK_MARK_BYTES))
+		probe_end(lower, p->had_error ? -EIO : 0);
+	else if (++p->attempts < ATTEMPTS)
+		step_submit(lower, RAFTBLK_PROBE_DISCARD);
+	else
+		probe_end(lower, RAFTBLK_FAULT_SUSPECT);
+}
+
+void raftblk_probe_step_ended(struct raftblk_lower *lower)
+{
+	struct raftblk_probe *p = &lower->probe;
+	/* Only a thin pool that is full, and otherwise well, gives this error for a new block. */
+	bool is_full = p->io.status == -ENOSPC;
+
+	if (p->step == RAFTBLK_PROBE_SPARE && (is_full || !p->io.status)) {
+		p->has_spare = !is_full;
+		step_submit(lower, RAFTBLK_PROBE_WRITE);
+	} else if (p->step == RAFTBLK_PROBE_WRITE && is_full) {
+		probe_end(lower, 0);
+	} else if (p->io.status) {
+		step_failed(lower);
+	} else if (p->step == RAFTBLK_PROBE_WRITE) {
+		step_submit(lower, RAFTBLK_PROBE_DISCARD);
+	} else if (p->step == RAFTBLK_PROBE_DISCARD) {
+		step_submit(lower, RAFTBLK_PROBE_READ);
+	} else {
+		block_was_read(lower);
+	}
+}
+
+/* A probe that is running has begun too early to prove anything for @io. */
+void raftblk_probe_await(struct raftblk_lower *lower, struct raftblk_io *io)
+{
+	struct raftblk_probe *p = &lower->probe;
+
+	llist_add(&io->node, &p->waiting);
+	if (p->fault)
+		release(llist_del_all(&p->waiting), p->fault);
+	else if (p->step == RAFTBLK_PROBE_IDLE)
+		probe_begin(lower);
 }
 
 void raftblk_probe_after_fault(struct raftblk_lower *lower)
 {
-	if (lower->probe.sector || lower->probe.condemned)
-		queue_work(raftblk_wq[RAFTBLK_WQ_LOWER], &lower->probe.stopped);
+	struct raftblk_probe *p = &lower->probe;
+
+	if (p->step != RAFTBLK_PROBE_IDLE)
+		p->again = true;
+	else if (p->sector && !p->fault)
+		probe_begin(lower);
 }
 
 void raftblk_lower_condemn(struct raftblk_copy *copy)
 {
-	WRITE_ONCE(copy->lower->probe.condemned, true);
-	raftblk_replica_disk_fails(&copy->replica, raftblk_now(), RAFTBLK_FAULT_SUSPECT);
-	raftblk_probe_after_fault(copy->lower);
+	struct raftblk_probe *p = &copy->lower->probe;
+
+	p->condemned = true;
+	if (p->step == RAFTBLK_PROBE_IDLE)
+		stop_member(copy->lower, RAFTBLK_FAULT_SUSPECT);
+	else
+		raftblk_replica_disk_fails(&copy->replica, raftblk_now(), RAFTBLK_FAULT_SUSPECT);
 }
 
 void raftblk_probe_init(struct raftblk_lower *lower)
 {
-	mutex_init(&lower->probe.lock);
-	INIT_WORK(&lower->probe.flushed, flushed_work);
-	INIT_WORK(&lower->probe.stopped, stopped_work);
+	INIT_WORK(&lower->probe.mark, mark_suspect);
 }
 
 bool raftblk_probe_place(struct raftblk_copy *copy)
 {
-	copy->lower->probe.sector = probe_sector(copy);
-	return copy->lower->probe.sector;
+	struct raftblk_probe *p = &copy->lower->probe;
+
+	p->sector = unused_block(copy, RAFTBLK_RING_START);
+	p->spare = unused_block(copy, p->sector);
+	return p->sector;
 }

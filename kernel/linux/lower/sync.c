@@ -48,8 +48,3 @@ int raftblk_lower_write_sync(struct block_device *bdev, u64 sector, void *buf, u
 {
 	return rw_sync(bdev, REQ_OP_WRITE | REQ_SYNC | REQ_FUA, sector, buf, bytes);
 }
-
-int raftblk_lower_write_cached(struct block_device *bdev, u64 sector, void *buf, u32 bytes)
-{
-	return rw_sync(bdev, REQ_OP_WRITE | REQ_SYNC, sector, buf, bytes);
-}

@@ -38,7 +38,7 @@ PLANTS = (
     # The module probes only a device that the tool calls thin.
     Plant('thin-fail', 4, '^Lost', (
         ('module/command.c', 'THIN, disks->thin)', 'THIN, false)'),
-        ('cluster/thin_guard.c', 'if (health == THIN_HEALTHY)', 'if (true)'))))
+        ('cluster/thin_guard.c', 'if (health == THIN_HEALTHY ||', 'if (true ||'))))
 
 
 def build_tool(folder, changes):

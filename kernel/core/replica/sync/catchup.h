@@ -87,6 +87,8 @@ struct raftblk_chunk_req {
  * @zeroed: the chunk was never written here, so it is zeros
  * @unread: this member asks for @blocks without reading its own, because they have changed
  * @hash: hashes of this member's blocks; 0: unknown
+ * @blank: blocks that a thin device may discard: they are zeros here and, after the answer, on the
+ *	source too
  * @lost_at: 0, or when to take the chunk although the sources have lost some of its blocks
  * @lost: blocks that both the source and this member have lost
  */
@@ -96,6 +98,7 @@ struct raftblk_fetch {
 	bool zeroed;
 	bool unread;
 	u64 hash[RAFTBLK_CHUNK_BLOCKS];
+	u64 blank;
 	u64 lost_at;
 	u64 lost;
 };

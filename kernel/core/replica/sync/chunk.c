@@ -198,7 +198,7 @@ void raftblk_chunk_req_take(struct raftblk_replica *rep, struct raftblk_chunk_re
 	q->state = RAFTBLK_CHUNK_HAVE;
 	q->nsect = raftblk_chunk_nsect(rep, q->chunk);
 	q->differ = le64_to_cpu(d->differ);
-	q->zero = le64_to_cpu(d->zero);
+	q->zero = le64_to_cpu(d->zero) & q->differ;
 	q->payload = m->payload;
 	m->payload = NULL;
 }

@@ -189,6 +189,7 @@ static void fetch_begin(struct raftblk_replica *rep, struct raftblk_fetch *f)
 	f->req.need = max(f->req.need, rep->raft.boundary.index);
 	f->zeroed = chunk_is_blank(rep, f->req.chunk);
 	memset(f->hash, 0, sizeof(f->hash));
+	f->blank = 0;
 	if (f->zeroed || f->unread)
 		fetch_ask(rep, f, rep->now);
 	else
@@ -382,6 +383,7 @@ static void data_take(struct raftblk_replica *rep, struct raftblk_fetch *f, stru
 	u64 version = le64_to_cpu(d->version);
 
 	raftblk_chunk_req_take(rep, &f->req, m);
+	f->blank &= ~(f->req.differ | le64_to_cpu(d->lost));
 	c->bytes += m->bytes;
 	c->tag = max(c->tag, m->index);
 	/* Entries that any member has applied are committed, see raft_commit_known(). */
@@ -517,24 +519,26 @@ bool raftblk_fetch_next(struct raftblk_replica *rep, struct raftblk_action *a)
 		if (f->req.state != RAFTBLK_CHUNK_HAVE ||
 		    raftblk_chunk_is_applying(rep, f->req.chunk))
 			continue;
-		if (!f->req.differ) {
+		if (!f->req.differ && !f->blank) {
 			fetch_done(rep, f);
 			continue;
 		}
 		a->type = RAFTBLK_ACT_CHUNK_WRITE;
 		raftblk_chunk_req_write(rep, &f->req, i, &a->io);
+		a->io.blank = f->blank;
 		return true;
 	}
 	return false;
 }
 
-void raftblk_replica_chunk_read(struct raftblk_replica *rep, u64 now, u32 id)
+void raftblk_replica_chunk_read(struct raftblk_replica *rep, u64 now, u32 id, u64 zeros)
 {
 	struct raftblk_fetch *f = &rep->catchup.fetch[id];
 
 	raftblk_disk_ended(rep, now, RAFTBLK_ACT_CHUNK_READ);
 	if (f->req.state != RAFTBLK_CHUNK_READING)
 		return;
+	f->blank = zeros;
 	if (rep->catchup.state == RAFTBLK_CATCHUP_FETCH)
 		fetch_ask(rep, f, now);
 	else
