@@ -19,8 +19,8 @@ core += $(addprefix replica/apply/,apply batch cache due pending switch zeroes)
 core += $(addprefix replica/sync/,catchup chunk fetch history list listing lost pace serve survey)
 core += $(addprefix replica/io/,admit broken detour grant inherit lease local near owner read remote \
 	repair retry senders)
-core += $(addprefix replica/admin/,access change clients health keys lock notice pause resize \
-	settings trouble upgrade verify view)
+core += $(addprefix replica/admin/,access change clients health keys lock machine notice pause \
+	resize settings trouble upgrade verify view)
 core += $(addprefix replica/,ckpt diskless doubt drain follow once replica scrub start tell \
 	users vote)
 core += device/device device/stripe device/writeback

@@ -118,6 +118,72 @@ REPLICA_TEST(pool_machine_left, "a copy serves nobody once its machine has left 
 	check(read_byte(W1, 0) == -1 && !W1->rep.ini.removed);
 }
 
+/* The root of @w has given machine 3 the new node id 4, if @replaced.  @w runs on @self. */
+static void runs_on(struct world *w, u32 self, bool replaced)
+{
+	struct raftblk_roster r = w->rep.ini.roster;
+
+	r.version++;
+	r.self = self;
+	r.machines.member[2].id = replaced ? 4 : 3;
+	r.machines.next_id = 5;
+	raftblk_replica_follow_root(&w->rep, now, &r);
+	world_run(w);
+}
+
+static u32 third_machine(const struct world *w)
+{
+	return w->rep.raft.config.member[2].machine;
+}
+
+REPLICA_TEST(pool_new_root, "a copy names its machine's new id, although another one has the device")
+{
+	static struct raftblk_change transfer;
+	static struct raftblk_open open;
+
+	start_copies(3);
+	open_now(W1, &open);
+	pass(200);
+	runs_on(W1, 1, true);
+	runs_on(W3, 4, true);
+	pass(2000);
+	check(third_machine(W1) == 3);
+	transfer = (struct raftblk_change){ .kind = RAFTBLK_CHANGE_TRANSFER, .to = 3 };
+	check(!change_now(W1, &transfer));
+	pass(5000);
+	check(third_machine(W1) == 4 && third_machine(W2) == 4 && third_machine(W3) == 4);
+	check(is_writer(W1));
+	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
+}
+
+REPLICA_TEST(pool_machine_stays, "a copy keeps a machine that has not left, and shares none")
+{
+	start_copies(3);
+	lead(W3);
+	runs_on(W3, 4, false);
+	pass(2000);
+	check(third_machine(W3) == 3);
+	runs_on(W3, 2, true);
+	pass(2000);
+	check(third_machine(W3) == 3);
+}
+
+TEST(pool_may_run_on, "only a copy with other voters outlasts the node id of its machine")
+{
+	const u8 votes = RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW;
+	struct raftblk_config machines = { .nr = 2, .next_id = 5, .member = { { 1 }, { 4 } } };
+	struct raftblk_config c = { .nr = 2, .next_id = 3, .member = {
+		{ .id = 1, .flags = votes, .machine = 1 }, { .id = 2, .flags = votes, .machine = 3 },
+	} };
+
+	check(raftblk_config_may_run_on(&c, 2, &machines, 4));
+	check(!raftblk_config_may_run_on(&c, 2, NULL, 4));
+	check(!raftblk_config_may_run_on(&c, 1, &machines, 4));
+	c.member[0].flags = 0;
+	check(!raftblk_config_may_run_on(&c, 2, &machines, 4));
+	check(raftblk_config_may_run_on(&c, 2, &machines, 3));
+}
+
 /* Return a write that waits when the only copy stops with @err. */
 static struct raftblk_req *only_copy_stops(int err)
 {

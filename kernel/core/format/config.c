@@ -179,6 +179,17 @@ int raftblk_config_voter_on(const struct raftblk_config *c, u32 machine)
 	return nr == 1 ? (int)slot : -ENOENT;
 }
 
+bool raftblk_config_may_run_on(const struct raftblk_config *c, u32 id,
+			       const struct raftblk_config *machines, u32 machine)
+{
+	int slot = raftblk_config_find(c, id);
+
+	if (slot < 0 || c->member[slot].machine == machine)
+		return true;
+	return machines && raftblk_config_has_left(machines, c->member[slot].machine) &&
+	       !raftblk_config_quorum(c, 1U << slot);
+}
+
 bool raftblk_config_is_joint(const struct raftblk_config *c)
 {
 	const struct raftblk_member *m;

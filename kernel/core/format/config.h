@@ -91,6 +91,14 @@ int raftblk_config_decode(struct raftblk_config *c, const struct raftblk_disk_co
 /* Return: the member's slot in c->member, or -ENOENT */
 int raftblk_config_find(const struct raftblk_config *c, u32 id);
 
+/*
+ * In a group that borrows: may the copy @id run on @machine?  In a pool, @machines is the root's
+ * committed configuration; else NULL.  There a copy outlasts its machine's node id, unless it is a
+ * majority by itself: then no other member would notice that the volume has gone on without it.
+ */
+bool raftblk_config_may_run_on(const struct raftblk_config *c, u32 id,
+			       const struct raftblk_config *machines, u32 machine);
+
 /* In a group that borrows: the slot of the only voter on @machine, or -ENOENT. */
 int raftblk_config_voter_on(const struct raftblk_config *c, u32 machine);
 

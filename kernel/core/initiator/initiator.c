@@ -130,6 +130,7 @@ void raftblk_roster_set(struct raftblk_initiator *ini, const struct raftblk_conf
 		r->shard_sectors = shard_sectors;
 	}
 	r->machines = *machines;
+	r->self = ini->id;
 	r->index = max(index, machines->index);
 	r->version++;
 }

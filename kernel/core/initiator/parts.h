@@ -29,6 +29,7 @@ struct raftblk_events {
  *
  * The rest is kept up to date only if the root lends:
  * @machines: the committed configuration of the root
+ * @self: this machine's node id in the root
  * @away: bit i: machines.member[i] does not answer
  * @stale: the root has stopped or was removed here, so it hears of no more changes
  * @removed: the second of these
@@ -40,6 +41,7 @@ struct raftblk_roster {
 	u64 index;
 	u32 client[RAFTBLK_MAX_CLIENTS];
 	u32 added;
+	u32 self;
 	u32 away;
 	bool stale;
 	bool removed;

@@ -256,6 +256,8 @@ static void replica_settle(struct raftblk_replica *rep)
 	raftblk_tell_changes(rep);
 	if (rep->pause.until)
 		raftblk_pause_step(rep);
+	if (raftblk_ini_in_pool(&rep->ini))
+		raftblk_machine_step(rep);
 	raftblk_replica_owner_step(rep);
 	if (rep->feature.marked & ~rep->ini.features)
 		raftblk_feature_step(rep);

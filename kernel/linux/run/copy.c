@@ -300,11 +300,17 @@ static int find_volume(struct raftblk_group *grp, struct netlink_ext_ack *extack
 /* Refuse a copy that the configuration assigns to another machine. */
 static int check_machine(struct raftblk_group *grp, struct netlink_ext_ack *extack)
 {
-	const struct raftblk_config *config = grp->ini->config;
-	int slot = raftblk_config_find(config, grp->super.node_id);
+	struct raftblk_cluster *c = grp->vol->cluster;
+	bool may_run;
 
-	if (!raftblk_group_borrows(grp) || slot < 0 ||
-	    config->member[slot].machine == grp->vol->cluster->self->node_id)
+	if (!raftblk_group_borrows(grp))
+		return 0;
+	spin_lock_bh(&c->lock);
+	may_run = raftblk_config_may_run_on(grp->ini->config, grp->super.node_id,
+					    grp->shard ? NULL : &c->roster.machines,
+					    c->self->node_id);
+	spin_unlock_bh(&c->lock);
+	if (may_run)
 		return 0;
 	NL_SET_ERR_MSG(extack, "this copy belongs to another machine of the volume; only 'raftblk rescue' can use it here");
 	return -EMEDIUMTYPE;

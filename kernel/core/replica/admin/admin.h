@@ -33,7 +33,12 @@ void raftblk_viewer_connected(struct raftblk_replica *rep, u32 id);
 void raftblk_view_step(struct raftblk_replica *rep);
 bool raftblk_view_poll(struct raftblk_replica *rep, struct raftblk_msg *m);
 
+/* machine.c; for a volume of a pool */
+void raftblk_machine_step(struct raftblk_replica *rep);
+
 /* change.c */
+/* Return 0, -EINVAL, or -EAGAIN to try again later. */
+int raftblk_propose_config(struct raftblk_replica *rep, struct raftblk_config *config, u64 *index);
 void raftblk_changes_init(struct raftblk_replica *rep);
 bool raftblk_changed_next(struct raftblk_replica *rep, struct raftblk_action *a);
 void raftblk_replica_changes_cut(struct raftblk_replica *rep, u64 from);

@@ -106,10 +106,9 @@ bool raftblk_change_may_read(struct raftblk_replica *rep, struct raftblk_change 
 	return raft_read_confirmed(r, rep->now, c->ctx);
 }
 
-static int propose_config(struct raftblk_replica *rep, struct raftblk_config *config,
-			  struct raftblk_change *c)
+int raftblk_propose_config(struct raftblk_replica *rep, struct raftblk_config *config, u64 *index)
 {
-	int err = raft_propose_config(&rep->raft, rep->now, config, &c->index);
+	int err = raft_propose_config(&rep->raft, rep->now, config, index);
 
 	if (!err) {
 		raftblk_track_new(rep);
@@ -241,7 +240,7 @@ static int join_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	c->member.id = config->next_id++;
 	config->member[config->nr++] = c->member;
 	/* With a keyring, the join goes on above when the joiner is known. */
-	return propose_config(rep, config, c) ?: rep->keyring.version ? -EAGAIN : 0;
+	return raftblk_propose_config(rep, config, &c->index) ?: rep->keyring.version ? -EAGAIN : 0;
 }
 
 /* ---- transfer ---- */
@@ -396,7 +395,7 @@ static int edit_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 		return -ENOENT;
 	*config = rep->raft.config;
 	err = edit_build(rep, config, c);
-	return err ? err : propose_config(rep, config, c);
+	return err ? err : raftblk_propose_config(rep, config, &c->index);
 }
 
 /* ---- leave ---- */
