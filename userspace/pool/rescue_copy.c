@@ -106,6 +106,25 @@ static int check_users(const struct patient *c)
 	return EXIT_OK;
 }
 
+/*
+ * Who gives another name expects a second volume.  But a volume without a record has no other way
+ * back into the pool if its name is taken.
+ */
+static int check_other_name(const struct patient *c)
+{
+	const char *pool = c->p->name, *old = c->record ? c->record->name : c->f->super.name;
+
+	if (!c->led || !strcmp(c->name, old) ||
+	    (c->record ? c->record->state == VOLUME_DELETED : !!catalog_named(c->p->catalog, old)))
+		return EXIT_OK;
+	if (!c->record)
+		return fail(EXIT_ERROR, "nothing was done, because the volume works, and a rescue would delete "
+			    "it. Without --name, this command lists it again as %s/%s", pool, old);
+	return fail(EXIT_ERROR, "nothing was done, because %s/%s works, and a rescue would delete it. For a "
+		    "second volume, run 'raftblk snapshot create %s/%s@%s' and 'raftblk create %s/%s --from "
+		    "%s/%s@%s'", pool, old, pool, old, c->name, pool, c->name, pool, old, c->name);
+}
+
 static int check_force(const struct patient *c)
 {
 	const char *flaw = rescue_flaw(c->lv, c->f), *pool = c->p->name;
@@ -177,7 +196,8 @@ static int decide(struct patient *c, bool *mended)
 		ask_earlier_pool(c);
 	*mended = c->led && !c->record && !c->lv->begun && !c->q->name;
 	return *mended ? mend_record(c) :
-	       check_force(c) ?: check_catalog(c) ?: check_users(c) ?: confirm(c);
+	       check_other_name(c) ?: check_force(c) ?: check_catalog(c) ?: check_users(c) ?:
+	       confirm(c);
 }
 
 /* Once the old volume is gone, the user has agreed, and there is no way back. */
