@@ -121,7 +121,7 @@ static void describe_copy(struct nl_volume *vol, struct volume *v, const struct 
 		describe_leader(vol, &copy->view);
 	} else {
 		/* One voter stands for all others. */
-		add_member(vol, copy->member, own && seen_votes(own->seen));
+		add_member(vol, copy->member, own && seen_votes(own->seen))->machine = n->id;
 		if (!copy_votes_alone(v, n))
 			add_member(vol, v->next_id, true);
 	}

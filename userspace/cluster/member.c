@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "../../kernel/version.h"
+#include "../disk/advice.h"
 #include "../disk/device.h"
 #include "../disk/home.h"
 #include "../disk/log_device.h"
@@ -65,7 +66,7 @@ bool member_is_unusable(int err)
 }
 
 /* If the disk has lost what only it had, say how this machine becomes a new member. */
-static const char *advice(const char *path, int err, bool in_pool)
+static const char *advice(const char *path, int err, bool in_pool, char text[ADVICE_TEXT])
 {
 	struct home_disk d;
 
@@ -77,6 +78,11 @@ static const char *advice(const char *path, int err, bool in_pool)
 		       DOCUMENTS "/recovery-pool.md";
 	if (err != -EBADMSG && err != -EUCLEAN && err != RAFTBLK_FAULT_SUSPECT)
 		return "";
+	if (home_describe(path, &d) && raftblk_super_is_pool(&d.super)) {
+		snprintf(text, ADVICE_TEXT, ". Run 'raftblk member replace %s %u' on another machine. "
+			 NEW_ROOT_TEXT, d.super.name, d.super.node_id);
+		return text;
+	}
 	if (home_describe(path, &d) && d.super.shards)
 		return ". \"Failures\" in shards.md says how the other machines replace what is on it";
 	return ". If the volume has other members, run 'raftblk member replace' on one of them. It "
@@ -122,7 +128,8 @@ static int send_up(struct nl *nl, const char *path, struct nl_disks *disks,
 	/* As a rule, a port is in use by a connection that ends soon, so the unit tries again. */
 	if (err)
 		return fail(err == -EADDRINUSE ? EXIT_NO_ADDRESS : code_of(-err), "%s%s%s: %s%s", path,
-			    log[0] ? " with its log on " : "", log, nl->error, advice(path, err, refusal));
+			    log[0] ? " with its log on " : "", log, nl->error,
+			    advice(path, err, refusal, (char[ADVICE_TEXT]){ }));
 	return EXIT_OK;
 }
 

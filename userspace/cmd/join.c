@@ -256,6 +256,7 @@ static int join_with_group(struct target *t, struct joiner *j)
 	const struct root_join q = {
 		.vg = j->a->opt[OPT_VG], .layout = &j->join.layout, .wait = !j->a->opt[OPT_NO_WAIT],
 		.take_share = balance_after_join, .enrol = join_device, .data = j,
+		.join = &j->join, .force = j->a->opt[OPT_FORCE],
 	};
 	confirm_fn *confirm = j->a->opt[OPT_YES] ? confirm_unasked : confirm_name;
 	bool replaces = j->a->opt[OPT_REPLACE];
@@ -350,12 +351,19 @@ static int join_with_device(struct target *t, struct joiner *j)
 	return ret || a->opt[OPT_DRY_RUN] ? ret : join_start(t->nl, a, &j->s);
 }
 
+static int check_force(const struct args *a)
+{
+	return !a->opt[OPT_FORCE] || !a->opt[OPT_VG] || a->opt[OPT_REPLACE] ? EXIT_OK :
+	       fail(EXIT_USAGE, "--force does not go with --vg: the logical volumes are new, so there is "
+		    "nothing to overwrite");
+}
+
 static int run_join(struct target *t, const struct args *a)
 {
 	struct adoption adoption = { 0 };
 	struct joiner j = { .a = a, .adoption = a->opt[OPT_ADOPT] ? &adoption : NULL };
-	int ret = check_device_or_group(a) ?: adopt_check_options(a) ?: large_writes_check(a) ?:
-		  parse_join(a, &j.join, &j.s) ?:
+	int ret = check_device_or_group(a) ?: check_force(a) ?: adopt_check_options(a) ?:
+		  large_writes_check(a) ?: parse_join(a, &j.join, &j.s) ?:
 		  (a->opt[OPT_VG] ? join_with_group : join_with_device)(t, &j);
 
 	explicit_bzero(&j, sizeof(j));
@@ -377,7 +385,8 @@ static const struct opt join_opts[] = {
 	OPT_DEF_LOG_DEVICE,
 	OPT_DEF_LARGE_WRITES,
 	{ OPT_VG, "vg", "VG", "instead of DEV, for a pool or shards: an LVM volume group", FOR_SHARDS | FOR_POOL },
-	OPT_DEF_FORCE_DATA,
+	{ OPT_FORCE, "force", NULL,
+	  "overwrite what is on the device; in a pool: trust the copies that stay", FOR_PLAIN | FOR_POOL },
 	OPT_DEF_YES,
 	OPT_DEF_ASSUME_ZERO,
 	{ OPT_NO_WAIT, "no-wait", NULL, "do not wait until this member has caught up", FOR_ALL },
@@ -413,7 +422,8 @@ const struct verb join_verb = {
 	"blocks that differ are sent. A plain device needs room behind the data.\n"
 	"\n"
 	"A pool takes --vg instead of DEV, and 90 % of that group's free space. A machine\n"
-	"that has lost its disk comes back with the command that 'member replace' prints.\n"
+	"that has lost its disk or its root comes back with the command that 'member replace'\n"
+	"prints. If VG still has the thin pool, its copies and snapshots stay.\n"
 	"\n"
 	"A volume with shards takes --vg instead of DEV. This machine then gets its share\n"
 	"of the shards, as with 'raftblk balance'. With --no-wait, it gets none yet.\n"

@@ -49,8 +49,8 @@ static int member_list(struct target *t, const struct request *q)
 static void explain_join(struct nl_volume *vol, u32 replaced)
 {
 	if (vol->is_pool && replaced) {
-		fprintf(stderr, "\nRun the first line on %s, with a volume group on its new disk in place of "
-			"GROUP.\nIt asks for the token, which is the second line.\n", USER_TEXT(vol, replaced));
+		fprintf(stderr, "\nRun the first line on %s, with its volume group in place of GROUP.\n"
+			"It asks for the token, which is the second line.\n", USER_TEXT(vol, replaced));
 		return;
 	}
 	fprintf(stderr, "\nRun the first line on the new machine, with its %s and its address in place "
@@ -356,8 +356,8 @@ const struct verb member_verb = {
 	"machine that the removed or replaced member may have. Without a terminal, it only\n"
 	"warns.\n"
 	"\n"
-	"In a pool, 'replace' is for a machine that has lost its disk, and keeps its address.\n"
-	"It names what no other machine has, and then needs a confirmation or --yes.\n"
+	"In a pool, 'replace' is for a machine that has lost its disk or its root, and keeps its\n"
+	"address. It names what no other machine has, and then needs a confirmation or --yes.\n"
 	"\n"
 	"With shards, there are no roles and no 'replace'. A machine is removed only when\n"
 	"'raftblk balance --drain' has moved its copies.",

@@ -13,6 +13,7 @@
 #include "../module/whole.h"
 #include "../pool/fence.h"
 #include "../pool/report.h"
+#include "../pool/roots.h"
 #include "../view/metrics.h"
 #include "../view/status.h"
 #include "args.h"
@@ -40,7 +41,8 @@ static int show_down(struct nl_volume *volumes)
 			       "or says why not\n", found[i].path, found[i].name, found[i].path);
 		ret = EXIT_FAULT;
 	}
-	return ret;
+	/* To ask LVM takes long. */
+	return !volumes && !nr && roots_tell_lost(NULL) ? EXIT_FAULT : ret;
 }
 
 static void add_pool(struct json_object *j, struct nl_volume *root)
@@ -70,7 +72,10 @@ static void print_json(struct nl_volume *volumes)
 
 static enum raftblk_grade show_pool(struct nl_volume *root)
 {
-	return report_show(root, true);
+	enum raftblk_grade grade = report_show(root, true);
+
+	roots_show_old(root);
+	return grade;
 }
 
 static void show_settings(struct nl_volume *vol)

@@ -25,6 +25,7 @@
 #include "../module/observe.h"
 #include "../module/volume.h"
 #include "../pool/admin.h"
+#include "../pool/roots.h"
 #include "../shard/admin.h"
 #include "../site/site.h"
 #include "args.h"
@@ -95,6 +96,23 @@ static int lock_device(const char *path)
 	return fd;
 }
 
+/* A disk that was replaced may work again, and its root may have come up first. */
+static int choose_root(struct nl *nl, const struct home_disk *d)
+{
+	struct nl_volume *vol __put = comeback_volume(nl, &d->self);
+
+	if (root_is_old(&d->self)) {
+		root_tell_old(&d->self, stderr);
+		return fail(REFUSED(NOT_MEMBER), "%s stays down", d->path);
+	}
+	if (!vol || !root_succeeds(&d->self, vol))
+		return EXIT_OK;
+	fprintf(stderr, "%s is an old root of the pool '%s', so %s takes its place.\n", vol->path, vol->name,
+		d->path);
+	/* After the removal, all I/O here fails already. */
+	return pool_stop(nl, vol, vol->removed ? DOWN_FORCE : DOWN_IF_UNUSED);
+}
+
 /* May the member come up?  If @path is a log device that has come back, it becomes the member's. */
 static int prepare(struct nl *nl, char path[PATH_MAX], bool force)
 {
@@ -104,6 +122,7 @@ static int prepare(struct nl *nl, char path[PATH_MAX], bool force)
 	if (!home_read(path, &d))
 		return EXIT_OK;
 	ret = d.self.reused[0] || home_is_backup(d.rdev) ? EXIT_OK :
+	      (raftblk_super_is_pool(&d.super) ? choose_root(nl, &d) : EXIT_OK) ?:
 	      comeback_prepare(nl, &d.self, path);
 	if (ret || (d.self.log && !home_read(path, &d)))
 		return ret;
@@ -218,7 +237,7 @@ static int refuse_not_found(struct copy found[COPIES_MAX], const char *name)
 	for (int i = 0; i < nr; i++)
 		if (!strcmp(found[i].name, name))
 			return refuse_raid_part(found[i].path, name, &found[i].raid);
-	if (lvm_tell_damage())
+	if (lvm_tell_damage() || roots_tell_lost(name))
 		return EXIT_ERROR;
 	if (lvm_find_root(name, &root))
 		return fail(EXIT_ERROR, "LVM has the root of volume '%s' as %s, but no member can be read "
@@ -242,6 +261,10 @@ static int bring_up_found(struct nl *nl, const char *name, const struct args *a)
 
 		if (name ? strcmp(found[i].name, name) : found[i].replaced)
 			continue;
+		if (root_is_old(&found[i])) {
+			root_tell_old(&found[i], stderr);
+			continue;
+		}
 		/* If the user named the volume, bring_up() explains why it is refused. */
 		if (!name && found[i].elsewhere) {
 			home_show_other(&found[i]);
@@ -264,7 +287,7 @@ static int bring_up_found(struct nl *nl, const char *name, const struct args *a)
 	/* Each member that has failed has said why. */
 	if (!ret && !name && lvm_tell_damage())
 		return EXIT_ERROR;
-	if (!tried && others)
+	if (!tried && (others || roots_tell_lost(NULL)))
 		return EXIT_ERROR;
 	if (!tried)
 		printf("no member to bring up was found on the disks of this machine; 'raftblk create' and "
@@ -288,8 +311,10 @@ static void why_spare(struct nl *nl, const struct home_disk *d, char *why, size_
 
 	if (home_is_backup(d->rdev))
 		snprintf(why, size, "it is the snapshot of a backup");
-	else if (vol && comeback_is_due(vol, &d->self))
+	else if (vol && (comeback_is_due(vol, &d->self) || root_succeeds(&d->self, vol)))
 		why[0] = 0;
+	else if (root_is_old(&d->self))
+		snprintf(why, size, "the pool has replaced it");
 	else if (d->self.log)
 		snprintf(why, size, "it has only the log");
 	else if (d->super.shard)

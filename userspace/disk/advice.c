@@ -31,6 +31,9 @@ const char *advice_add_clone(char *text, const char *path, const struct raftblk_
 		add(text, "If this is a copy, as for a test system, do not bring it up: parts of a volume "
 		    "with shards make no clone. Copy the data from /dev/raftblk/%s to a new volume "
 		    "instead.\n", s->name);
+	else if (s->incompat & RAFTBLK_POOLED)
+		add(text, "If this is a copy, as for a test system, do not bring it up. 'raftblk help "
+		    "rescue' says how the root becomes a pool of its own.\n");
 	else
 		add(text, "If this is a copy, as for a test system, run 'raftblk clone %s --addr ADDR'. "
 		    "That leaves the original volume alone.\n", path);

@@ -7,6 +7,11 @@
 
 #define ADVICE_TEXT	512
 
+/* What follows the advice to run 'member replace' for the root of a pool */
+#define NEW_ROOT_TEXT	"That prints the command which gives this machine a new root; its copies " \
+			"and snapshots stay. If the other machines have no majority, see " \
+			DOCUMENTS "/recovery-disk.md"
+
 /* How a machine with shards gives up its place: "run ...", without a full stop. */
 #define advice_drain(name, node)	advice_add_drain((char[ADVICE_TEXT]){ }, name, node)
 const char *advice_add_drain(char *text, const char *name, u32 node);

@@ -28,7 +28,8 @@ static int refuse_machine(const char *path, const struct raftblk_super *s)
 		    "%s --force'. Add --addr ADDR if this machine has another address.\n"
 		    "If no other member is left, run 'raftblk rescue %s'.", path, s->node_id, s->name,
 		    advice_clone(path, s), s->node_id, advice_replace(s),
-		    s->shards ? "Then wipe this device, and join again" :
+		    s->shards ? "Then wipe this device, and join again" : raftblk_super_is_pool(s) ?
+				"It prints the command for this machine; wipe this device before that" :
 				"It prints the command for this machine; add --force to it", path, path);
 }
 

@@ -142,6 +142,20 @@ void lvm_make_name(char lv_name[LVM_NAME], const char *name, const char *suffix)
 			*at = '+';
 }
 
+bool lvm_owner_name(char name[LVM_NAME], const struct lv *lv)
+{
+	const char *made = lv_name(lv);
+	char *at;
+
+	snprintf(name, LVM_NAME, "%s", made + (made[0] == '+'));
+	while ((at = strchr(name, '+')))
+		*at = '_';
+	at = strrchr(name, '-');
+	if (at)
+		*at = 0;
+	return at;
+}
+
 struct lv lv_describe(const struct vg *vg, enum lv_kind kind, const u8 *pool, const char *name,
 		      const char *suffix)
 {

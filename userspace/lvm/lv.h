@@ -116,6 +116,9 @@ const char *lv_suspect_tag(enum suspicion why);
 /* Make NAME-SUFFIX into a name that LVM takes. */
 void lvm_make_name(char lv_name[LVM_NAME], const char *name, const char *suffix);
 
+/* The reverse: get NAME from the name of @lv.  Return false if that has no suffix. */
+bool lvm_owner_name(char name[LVM_NAME], const struct lv *lv);
+
 /* Describe a logical volume of that name, which does not exist yet. */
 struct lv lv_describe(const struct vg *vg, enum lv_kind kind, const u8 *pool, const char *name,
 		      const char *suffix);

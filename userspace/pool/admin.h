@@ -139,6 +139,8 @@ int pool_set_replace_after(struct pool *p, u64 ms);
 int pool_up(struct nl *nl, const char *name);
 /* Take a pool or any volume down, and let the units of systemd follow. */
 int down_with_units(struct nl *nl, struct nl_volume *vol, enum down_mode mode);
+/* The same for the pool @root, and wait until its tend has ended. */
+int pool_stop(struct nl *nl, struct nl_volume *root, enum down_mode mode);
 /* A volume that is attached here comes up with its pool. */
 bool pooled_is_attached(const char *name);
 int pooled_up(struct nl *nl, const char *name);
@@ -154,6 +156,8 @@ int pool_create(struct nl *nl, const char *vg, struct raftblk_super *s);
  * @layout: of the root
  * @take_share: with shards, it gets @wait when the root is up
  * @enrol: gets @data; formats the root's device, and has the cluster add the member
+ * @join: has the members, and the one that this machine replaces
+ * @force: skip kept_check()
  */
 struct root_join {
 	const char *vg;
@@ -162,6 +166,8 @@ struct root_join {
 	int (*take_share)(struct site *site, bool wait);
 	int (*enrol)(const struct device *dev, void *data);
 	void *data;
+	const struct join *join;
+	bool force;
 };
 
 /* @s has what the leader has said about the root.  @q->enrol completes it. */
@@ -172,10 +178,10 @@ int pool_welcome(struct nl *nl, const char *name);
 
 /* replace.c.  On another machine: refuse if @machine answers, and ask if data goes with it. */
 int pool_check_replacement(struct pool *p, u32 machine, confirm_fn *confirm);
-/* On the machine with the new disk: check, ask, and take the old root down if that is up. */
+/* On that machine: check, ask, and take down and remove what is left of the old root. */
 int pool_prepare_rejoin(struct nl *nl, const struct raftblk_super *s, const struct root_join *q,
 			confirm_fn *confirm);
-/* After that: root_join(), and bring up the devices that were attached. */
+/* After that: root_join(), and bring up the copies that are left, and the attached devices. */
 int pool_rejoin(struct nl *nl, const struct raftblk_super *s, const struct root_join *q);
 
 /* wipe.c.  As wipe_device(), for the root of a pool or a copy in one. */

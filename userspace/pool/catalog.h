@@ -175,7 +175,8 @@ enum volume_state {
  * @wanted_size: it is to grow to this
  * @used: about how much room its leader's copy takes
  * @user: the machines and clients that have attached it, by their node ids in the root
- * @from, @cloner: the snapshot that it was made from, and the machines that were to do so
+ * @from, @cloner: the snapshot that it was made from, and the machines that were to do so, by the
+ *	node ids that they have in that snapshot
  * @replaces: the volume whose name it has taken in a rollback, or zeros
  * @claim: how the UUID of the only rollback that may replace it begins, or zeros
  */
@@ -218,10 +219,20 @@ enum take {
 	TAKE_FAILED,
 };
 
-/* A machine that has a snapshot, or is to take it. */
+/**
+ * struct taker - a machine that has a snapshot, or is to take it
+ * @was: with TAKE_HAS, its node id in the snapshot if it has got a new root since; else 0
+ */
 struct taker {
 	u32 machine;
 	u8 take;
+	u32 was;
+};
+
+/* How @was is stored.  Only record.c uses this. */
+struct former_id {
+	u32 machine;
+	u32 was;
 };
 
 /**
@@ -255,6 +266,7 @@ struct pool_snapshot {
 	u8 large;
 	u32 nr_takers;
 	struct taker taker[POOL_MACHINES];
+	struct former_id former[POOL_MACHINES];
 };
 
 /**

@@ -161,6 +161,8 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 		return;
 	if (may_have_left(l, v, copy))
 		add(l, CHORE_ASK, copy->uuid, 0);
+	if (copy->wants_to_lead)
+		add(l, CHORE_LEAD, copy->uuid, 0);
 	if (was_never_used(v, p, copy) || copy->state == COPY_LEFT ||
 	    (v && v->state == VOLUME_DELETED))
 		add(l, CHORE_FREE, copy->uuid, 0);

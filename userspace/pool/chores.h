@@ -27,6 +27,7 @@ enum chore_kind {
 	CHORE_RESIZE,		/* ask the group that this machine leads for wanted_size */
 	CHORE_UPGRADE,		/* ask it for the features that the pool has */
 	CHORE_ASK,		/* ask for the members, so that a copy hears if it has left */
+	CHORE_LEAD,		/* ask for leadership, so that a copy can correct its machine */
 	CHORE_KINDS
 };
 
@@ -43,7 +44,8 @@ struct chore {
 
 /*
  * Write the most urgent chores to @chores, and return how many.  @c is NULL if the catalog cannot
- * be read.  Call memory_put_off() for one that fails, and for each CHORE_START and CHORE_ASK.
+ * be read.  Call memory_put_off() for one that fails, and for each CHORE_START, CHORE_ASK and
+ * CHORE_LEAD.
  */
 u32 chores_list(const struct sight *s, const struct catalog *c, const struct memory *m,
 		struct chore chores[CHORES_MAX]);

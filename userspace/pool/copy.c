@@ -102,7 +102,8 @@ bool copy_is_blank(const struct lv *lv)
 	return dev.bytes > HEAD_BYTES && end <= HEAD_BYTES;
 }
 
-bool copy_is_alone(const struct lv *lv)
+/* Return 1 if no other member votes, and set @machine; 0 if one does; -1 in case of doubt. */
+static int read_alone(const struct lv *lv, u32 *machine)
 {
 	static struct raftblk_ckpt ckpt;
 	struct raftblk_vote vote;
@@ -110,15 +111,42 @@ bool copy_is_alone(const struct lv *lv)
 	struct device dev __device_close = { .fd = -1 };
 	const struct raftblk_config *config = &ckpt.applied.config;
 	const char *why;
-	bool alone = true;
 
-	if (copy_read_super(lv, &s) || device_open_shared(&dev, lv->path))
-		return true;
-	if (!raftblk_slots_read(&vote, &ckpt, s.uuid, device_reader(&dev), &why))
-		for (u32 i = 0; i < config->nr; i++)
-			alone &= config->member[i].id == s.node_id ||
-				 !raftblk_member_votes(&config->member[i]);
-	return alone;
+	if (copy_read_super(lv, &s) || device_open_shared(&dev, lv->path) ||
+	    raftblk_slots_read(&vote, &ckpt, s.uuid, device_reader(&dev), &why))
+		return -1;
+	for (const struct raftblk_member *m = config->member; m < config->member + config->nr; m++)
+		if (m->id == s.node_id)
+			*machine = m->machine;
+		else if (raftblk_member_votes(m))
+			return 0;
+	return 1;
+}
+
+bool copy_is_alone(const struct lv *lv)
+{
+	return read_alone(lv, &(u32){ 0 });
+}
+
+u32 copy_alone_on(const struct lv *lv)
+{
+	u32 machine = 0;
+
+	return read_alone(lv, &machine) > 0 ? machine : 0;
+}
+
+/* If the log has a later configuration, the module goes by that one. */
+int copy_set_machine(const struct lv *lv, u32 machine)
+{
+	struct find f __find_release = { .in_part = true };
+	struct device dev __device_close = { .fd = -1 };
+	struct raftblk_config *config = &f.ckpt.applied.config;
+	int ret = device_open(&dev, lv->path, true) ?: read_disk(&dev, true, &f);
+
+	if (ret || !find_needs_nobody(&f))
+		return ret;
+	config->member[raftblk_config_find(config, f.super.node_id)].machine = machine;
+	return format_ckpt(&dev, &f.super, &f.ckpt);
 }
 
 /* ---- making one ---- */
@@ -282,6 +310,8 @@ static int make_draft(struct pool *p, struct pool_volume *v, bool *refused)
 			    snapshot->path);
 	new_copy_init(&n, p, v);
 	ret = thin_draft(p->thin, snapshot, n.lv_name, v->uuid, &lv) ?: rename_draft(&n, &lv);
+	if (!ret && v->nr_cloners == 1 && v->cloner[0] != p->self)
+		ret = copy_set_machine(&lv, p->self);
 	*refused = ret;
 	return ret ?: store_change(p, enter_drafted, v);
 }

@@ -22,6 +22,12 @@ bool copy_is_blank(const struct lv *lv);
 /* Is this copy, which is down, a majority by itself?  Yes in case of doubt. */
 bool copy_is_alone(const struct lv *lv);
 
+/* The machine that such a copy names.  0 if it has other voters, and in case of doubt. */
+u32 copy_alone_on(const struct lv *lv);
+
+/* Make such a copy name @machine, after that machine has got a new node id. */
+int copy_set_machine(const struct lv *lv, u32 machine);
+
 /* Make the first copy, or one more.  @refused is set if the failure is that of this machine. */
 int copy_found(struct pool *p, const struct pool_volume *v, bool *refused);
 int copy_join(struct pool *p, const struct pool_volume *v, bool *refused);

@@ -94,11 +94,15 @@ static bool find_by_uuid(const struct pool *p, const u8 *uuid, struct nl_borrowe
 	return false;
 }
 
-/* A learner may be dropped again.  Before the upgrade, the device would end with it. */
-static bool serves(struct nl_volume *copy)
+/*
+ * A learner may be dropped again.  Before the upgrade, the device would end with it.  A fence of
+ * this machine would miss a copy that still names its former node id.
+ */
+static bool serves(const struct pool *p, struct nl_volume *copy)
 {
 	return copy && own_is(copy, RUNNING) &&
-	       member_has_flag(member_self(copy), RAFTBLK_MEMBER_NEW);
+	       member_has_flag(member_self(copy), RAFTBLK_MEMBER_NEW) &&
+	       member_self(copy)->machine == p->self;
 }
 
 int devices_up(struct pool *p, const u8 *uuid)
@@ -110,7 +114,7 @@ int devices_up(struct pool *p, const u8 *uuid)
 	if (pool_device_up(p, uuid) || !find_by_uuid(p, uuid, &attached))
 		return EXIT_OK;
 	/* The module refuses a copy that has given its device away, or has just stopped. */
-	if (!serves(copy) || nl_attach_copy(p->nl, copy->minor, &reply))
+	if (!serves(p, copy) || nl_attach_copy(p->nl, copy->minor, &reply))
 		err = nl_attach_borrowed(p->nl, p->name, &attached, &reply);
 	if (err)
 		return pooled_fail(p, attached.name, err);

@@ -143,6 +143,14 @@ static void look_at_member(struct sight_copy *copy, struct nl_volume *vol, const
 		look_at_group(copy, vol);
 }
 
+static bool wants_to_lead(const struct pool *p, struct nl_volume *vol)
+{
+	struct nl_member *self = member_self(vol);
+
+	return member_has_flag(self, RAFTBLK_MEMBER_NEW) && self->machine != p->self &&
+	       vol->quorum && vol->role != RAFTBLK_ROLE_LEADER && !vol->has.catchup;
+}
+
 static void look_at_copy(struct pool *p, const u8 *uuid)
 {
 	const struct lv *lv = thin_find(p->thin, uuid);
@@ -157,6 +165,7 @@ static void look_at_copy(struct pool *p, const u8 *uuid)
 	memcpy(copy->uuid, uuid, sizeof(copy->uuid));
 	if (vol) {
 		look_at_member(copy, vol, lv);
+		copy->wants_to_lead = copy->state == COPY_UP && wants_to_lead(p, vol);
 		copy->lacks_features = s->upgraded && pooled_features(p) & ~vol->features;
 		return;
 	}

@@ -8,7 +8,7 @@
 
 #include "sight.h"
 
-#define MEMORY_CHORES	20	/* room for enum chore_kind */
+#define MEMORY_CHORES	24	/* room for enum chore_kind */
 #define MOMENT_MS	180000	/* no attempt at a snapshot takes longer */
 
 /**

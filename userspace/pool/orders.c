@@ -168,7 +168,7 @@ static int add_clone(struct catalog *c, const struct sight *s, struct pool_volum
 	if (!snap || snap->state != SNAPSHOT_GOOD)
 		return -ENODATA;
 	while (v->nr_cloners < v->copies && (machine = choose_cloner(c, s, v, preferred))) {
-		v->cloner[v->nr_cloners++] = machine;
+		v->cloner[v->nr_cloners++] = snapshot_taker(snap, machine)->was ?: machine;
 		v->place[v->nr_places++] = (struct place){
 			.machine = machine, .wanted = true, .founds = true,
 		};

@@ -11,6 +11,7 @@
 #include "../../kernel/core/base/crc.h"
 #include "../disk/layout.h"
 #include "catalog.h"
+#include "snapshot.h"
 #include "usage.h"
 
 #define RECORD_MAGIC	0x31544143	/* "CAT1" */
@@ -179,6 +180,69 @@ static void code_volume(struct codec *c, struct pool_volume *v)
 	c->invalid |= !v->copies;
 }
 
+static struct former_id *former_of(struct pool_snapshot *s, u32 machine)
+{
+	for (u32 i = 0; i < POOL_MACHINES; i++)
+		if (s->former[i].machine == machine)
+			return &s->former[i];
+	return NULL;
+}
+
+/* Release 0.4 may have removed a taker, and has left its entry.  So one entry is always spare. */
+static struct former_id *former_spare(struct pool_snapshot *s)
+{
+	struct former_id *f = s->former;
+
+	while (f < s->former + POOL_MACHINES - 1 && snapshot_taker(s, f->machine))
+		f++;
+	return f;
+}
+
+/*
+ * Release 0.4 would name a taker by its new node id in a clone, and no founder could make that
+ * clone.  So such a taker is stored as TAKE_READY, with an entry in what is the tail for 0.4.
+ */
+static void former_store(struct pool_snapshot *s, struct taker *t)
+{
+	struct former_id *f = former_of(s, t->machine);
+
+	if (t->take == TAKE_READY && f) {
+		*f = (struct former_id){ 0 };
+	} else if (t->take == TAKE_HAS && t->was) {
+		*(f ?: former_spare(s)) = (struct former_id){ t->machine, t->was };
+		t->take = TAKE_READY;
+	}
+}
+
+static void former_load(struct pool_snapshot *s, struct taker *t)
+{
+	const struct former_id *f = former_of(s, t->machine);
+
+	if (t->take == TAKE_READY && f && f->was) {
+		t->take = TAKE_HAS;
+		t->was = f->was;
+	}
+}
+
+static void code_takers(struct codec *c, struct pool_snapshot *s)
+{
+	snapshot_for_each_taker(t, s) {
+		if (c->encodes)
+			former_store(s, t);
+		code_le32(c, &t->machine);
+		code_u8(c, &t->take, TAKE_FAILED);
+		c->at += 3;	/* reserved */
+	}
+	c->at += (POOL_MACHINES - s->nr_takers) * TAKER_BYTES;
+	for (u32 i = 0; i < POOL_MACHINES; i++) {
+		code_le32(c, &s->former[i].machine);
+		code_le32(c, &s->former[i].was);
+	}
+	snapshot_for_each_taker(t, s)
+		if (!c->encodes)
+			former_load(s, t);
+}
+
 static void code_snapshot(struct codec *c, struct pool_snapshot *s)
 {
 	code_name(c, s->volume);
@@ -199,12 +263,7 @@ static void code_snapshot(struct codec *c, struct pool_snapshot *s)
 	code_le64(c, &s->log_bytes);
 	code_le32(c, &s->block_size);
 	code_le32(c, &s->extent);
-	snapshot_for_each_taker(t, s) {
-		code_le32(c, &t->machine);
-		code_u8(c, &t->take, TAKE_FAILED);
-		c->at += 3;	/* reserved */
-	}
-	c->at += (POOL_MACHINES - s->nr_takers) * TAKER_BYTES;
+	code_takers(c, s);
 }
 
 /* Afterwards, @c is at the tail. */

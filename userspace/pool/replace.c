@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A machine with a new disk replaces its own member of the root, and so gets a new node id.  tend
- * then finds that the old machine has left, and builds its copies again.
+ * A machine that has lost its root replaces its own member there, and so gets a new node id.  The
+ * old member never votes again.  What is left in the thin pool stays, see kept.h, and tend builds
+ * the other copies again.
  */
 #include <stdio.h>
 #include <string.h>
@@ -14,12 +15,15 @@
 #include "../lib/random.h"
 #include "../lib/signals.h"
 #include "../lib/text.h"
+#include "../module/features.h"
 #include "../module/observe.h"
-#include "../site/lvm.h"
+#include "../site/site.h"
 #include "admin.h"
 #include "devices.h"
 #include "fence.h"
-#include "presence.h"
+#include "kept.h"
+#include "rescue_lvm.h"
+#include "roots.h"
 #include "store.h"
 #include "tend.h"
 
@@ -103,34 +107,75 @@ int pool_check_replacement(struct pool *p, u32 machine, confirm_fn *confirm)
 	nr += tell_lost_fences(p, machine);
 	if (!nr)
 		return EXIT_OK;
-	return confirm(FORMAT("After the replacement, the pool never uses the old disk of %s again.", host),
-		       "pool", p->name);
+	return confirm(FORMAT("If %s has lost only its root, its copies and snapshots stay. If it gets a new "
+			      "disk, the pool never uses the old one again.", host), "pool", p->name);
 }
 
 /* ---- before the join ---- */
 
-/* The new machine could neither start nor free a copy of the old one, and it may be the last. */
-static int check_disk_is_gone(const struct raftblk_super *s)
+/* tend looks only at the volume group of its root, and what it misses may be a last copy. */
+static int check_one_group(const struct lvm_listing *l, const struct lvm *lvm, const char *name)
 {
-	struct lvm_listing l __listing = { 0 };
-	int ret = lvm_search(&l);
-
-	for_each_lv(lv, &l)
-		if (!memcmp(lv->pool, s->uuid, sizeof(lv->pool)))
+	for_each_lv(lv, l)
+		if (!memcmp(lv->pool, lvm->uuid, sizeof(lv->pool)) && strcmp(lv->vg.id, lvm->vg.id))
 			return fail(REFUSED(EXISTS), "this machine still has %s of the pool '%s'. If that disk "
-				    "works, run 'raftblk up %s'. Otherwise take it out, or see \"A new disk\" in "
-				    DOCUMENTS "/recovery-disk.md", lv->path, s->name, s->name);
-	return ret;
+				    "works, run 'raftblk up %s', or give --vg %s if it has lost its root. Otherwise "
+				    "take it out, or see \"A new disk\" in " DOCUMENTS "/recovery-disk.md",
+				    lv->path, name, name, lv->vg.name);
+	return EXIT_OK;
 }
 
-/* systemd starts no new tend while the old one runs. */
-static int stop_old_root(struct nl *nl, struct nl_volume *root)
+/* A root that can start has its votes, and would notice an older image of this machine. */
+static int check_root_is_lost(const struct lv *root, const struct join *join, const char *name)
 {
-	int ret = down_with_units(nl, root, DOWN_IF_UNUSED);
-	u64 until = now_ms() + POOL_PATIENCE_MS;
+	u32 id;
+	int ret = lv_set_active(LVS(root), true);
 
-	while (!ret && presence_test(PRESENCE_TEND, root->name) && now_ms() < until)
-		usleep(POLL_MS * 1000);
+	if (ret || !root_is_whole(root->path, &id) || raftblk_config_has_left(&join->config, id))
+		return ret;
+	return fail(REFUSED(EXISTS), "this machine still has %s of the pool '%s', and that is whole; run 'raftblk "
+		    "up %s'. Only if the root does not work then, run 'raftblk down %s' and 'lvremove %s', and "
+		    "this command again", root->path, name, name, name, root->path);
+}
+
+/* An older module starts no copy that names the former node id. */
+static int check_module(void)
+{
+	char version[64];
+	u32 release;
+
+	if (!nl_module_version(version, sizeof(version)) ||
+	    features_parse_release(version, &release) || release >= RAFTBLK_RELEASE(0, 5))
+		return EXIT_OK;
+	return fail(REFUSED(NOT_UPGRADED), "the loaded kernel module is older than this tool, and cannot keep the "
+		    "copies of this machine; restart this machine");
+}
+
+static int confirm_rejoin(const struct raftblk_super *s, const struct lv *thin, confirm_fn *confirm)
+{
+	char warning[800] = "";
+
+	if (thin)
+		text_add(warning, sizeof(warning), "This machine gets a new root in the pool '%s'. The copies and "
+			 "snapshots in %s stay, and its fences end.", s->name, thin->path);
+	else
+		text_add(warning, sizeof(warning), "The pool '%s' gives up the old disk of this machine, and all "
+			 "that was only there.", s->name);
+	text_add(warning, sizeof(warning), " On another machine, 'raftblk member replace %s %s' lists that "
+		 "beforehand.", s->name, ADDRESS_TEXT(&s->listen));
+	return confirm(warning, "pool", s->name);
+}
+
+/* This erases its superblocks too, because the new root may get the same place on the disk. */
+static int remove_root(struct nl *nl, const struct raftblk_super *s, const struct lvm *lvm)
+{
+	struct site site;
+	int ret;
+
+	site_init(&site, nl, s);
+	site.lvm = *lvm;
+	ret = site_free_all(&site);
+	site_close(&site);
 	return ret;
 }
 
@@ -139,15 +184,25 @@ int pool_prepare_rejoin(struct nl *nl, const struct raftblk_super *s, const stru
 {
 	struct nl_volume *root __put = volume_or_empty(nl, VOLUME_GROUP(s->name));
 	bool is_up = root->is_pool && !strcmp(root->uuid, UUID_TEXT(s->uuid));
+	struct lvm_listing l __listing = { 0 };
+	const struct lv *thin;
 	struct lvm lvm;
-	int ret;
+	int ret = lvm_read(&lvm, s->uuid, q->vg) ?: lvm_search(&l) ?:
+		  check_one_group(&l, &lvm, s->name) ?: lvm_list(&l, &lvm.vg);
 
-	ret = check_disk_is_gone(s) ?: lvm_read(&lvm, s->uuid, q->vg) ?:
-	      thin_check_group(&lvm, lvm_round(&lvm, layout_bytes(q->layout))) ?:
-	      confirm(FORMAT("The pool '%s' gives up the old disk of this machine, and all that was only "
-			     "there. On another machine, 'raftblk member replace %s %s' lists that beforehand.",
-			     s->name, s->name, ADDRESS_TEXT(&s->listen)), "pool", s->name);
-	return ret || !is_up ? ret : stop_old_root(nl, root);
+	if (ret)
+		return ret;
+	thin = stock_of_pool(&l, LV_THIN_POOL, s->uuid);
+	if (lvm_has(&lvm, 0) && !is_up)
+		ret = check_root_is_lost(&lvm.lv[0], q->join, s->name);
+	if (!ret && thin)
+		ret = check_module() ?: q->force ? EXIT_OK : kept_check(nl, &l, thin, q->join->replaces);
+	else if (!ret)
+		ret = thin_check_group(&lvm, lvm_round(&lvm, layout_bytes(q->layout)));
+	ret = ret ?: confirm_rejoin(s, thin, confirm);
+	if (!ret && is_up)
+		ret = pool_stop(nl, root, DOWN_IF_UNUSED);
+	return ret || !lvm_has(&lvm, 0) ? ret : remove_root(nl, s, &lvm);
 }
 
 /* ---- the join ---- */
@@ -179,14 +234,30 @@ static int restore_devices(struct pool *p)
 	return ret;
 }
 
-static int finish(struct nl *nl, const char *name)
+/* The new member votes before the old one has left. */
+static int await_replacement(struct pool *p, u32 old)
+{
+	for (u64 until = now_ms() + POOL_PATIENCE_MS; now_ms() < until; usleep(POLL_MS * 1000))
+		if (!pool_look_at_root(p) && !sight_machine(p->sight, old) &&
+		    p->root->config_index <= p->root->commit)
+			return EXIT_OK;
+	return fail(EXIT_TIMEOUT, "node %u has not left the pool yet; see 'raftblk status %s'", old, p->name);
+}
+
+static int finish(struct nl *nl, const char *name, u32 old)
 {
 	struct pool p;
-	int ret = pool_open(&p, nl, name) ?: restore_devices(&p);
+	int ret = pool_open(&p, nl, name) ?: await_replacement(&p, old);
 
+	if (!ret) {
+		int adopted = kept_adopt(&p, old);
+
+		ret = restore_devices(&p) ?: adopted;
+	}
 	if (!ret)
-		printf("The pool now builds the lost copies again. Replace no other disk before 'raftblk "
-		       "status %s' says OK.\n", name);
+		printf("The pool now %s. Replace no other disk before 'raftblk status %s' says OK.\n",
+		       p.thin->nr ? "brings this machine's copies up to date" : "builds the lost copies again",
+		       name);
 	pool_close(&p);
 	return ret;
 }
@@ -198,7 +269,7 @@ int pool_rejoin(struct nl *nl, const struct raftblk_super *s, const struct root_
 	sigset_t before;
 
 	signals_defer(&before);
-	ret = root_join(nl, s, q) ?: finish(nl, s->name);
+	ret = root_join(nl, s, q) ?: finish(nl, s->name, q->join->replaces);
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	return ret;
 }

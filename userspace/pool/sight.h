@@ -53,6 +53,7 @@ enum copy_state {
  * @hands_over: it has stopped or left, and the module is about to move its device to a client
  * @leaderless: it has been without a leader for a while
  * @isolated: for longer than an election takes, no member has even told it of a leader
+ * @wants_to_lead: it names this machine's former node id, and is ready to lead and correct that
  * @leads: it leads, with a majority.  Only then do the fields below count
  * @settled: no change of @group is under way
  * @lacks_features: the pool was upgraded, but this volume was not
@@ -66,6 +67,7 @@ struct sight_copy {
 	bool hands_over;
 	bool leaderless;
 	bool isolated;
+	bool wants_to_lead;
 	bool leads;
 	bool settled;
 	bool lacks_features;

@@ -190,7 +190,7 @@ int order_snapshot(struct catalog *c, const struct sight *s, const struct pool_s
 	snap.nr_takers = 0;
 	volume_for_each_place(p, v)
 		if (p->seen == SEEN_GOOD && may_take(c, s, p->machine, &snap, purpose))
-			snap.taker[snap.nr_takers++] = (struct taker){ p->machine, TAKE_ASKED };
+			snap.taker[snap.nr_takers++] = (struct taker){ p->machine, TAKE_ASKED, 0 };
 	r = snap.nr_takers ? catalog_add(c, RECORD_SNAPSHOT) : NULL;
 	if (!r)
 		return snap.nr_takers ? -ENOSPC : -EHOSTDOWN;
@@ -283,7 +283,7 @@ static void note_own(struct pool_snapshot *snap, const struct sight *s)
 	if (has && has->suspect && t && t->take == TAKE_HAS)
 		t->take = TAKE_READY;
 	else if (has && !t && snap->nr_takers < ARRAY_SIZE(snap->taker))
-		snap->taker[snap->nr_takers++] = (struct taker){ s->self, TAKE_READY };
+		snap->taker[snap->nr_takers++] = (struct taker){ s->self, TAKE_READY, 0 };
 	else if (!has && t && s->knows_copies && snap->state != SNAPSHOT_ASKED)
 		taker_remove(snap, t);
 }

@@ -135,10 +135,15 @@ int take_snapshots(struct pool *p)
 
 /* ---- checking ---- */
 
-/* @size: that of the volume in it; 0 if it does not count */
+/**
+ * struct verdict - the result of a check
+ * @size: that of the volume in the snapshot; 0 if it does not count
+ * @machine: this machine's node id when it took the snapshot
+ */
 struct verdict {
 	struct pool_snapshot snap;
 	u64 size;
+	u32 machine;
 };
 
 static void judge(const struct lv *lv, struct verdict *v)
@@ -146,18 +151,25 @@ static void judge(const struct lv *lv, struct verdict *v)
 	static struct frozen f;
 
 	if (!frozen_open(&f, lv->path) && find_ends_at(&f.find, v->snap.end) &&
-	    !memcmp(f.find.super.uuid, v->snap.group, sizeof(v->snap.group)))
+	    !memcmp(f.find.super.uuid, v->snap.group, sizeof(v->snap.group))) {
+		const struct raftblk_config *c = &f.find.config;
+
 		v->size = f.find.sectors * 512;
+		v->machine = c->member[raftblk_config_find(c, f.find.super.node_id)].machine;
+	}
 	frozen_close(&f);
 }
 
 static int enter_verdict(struct pool *p, void *arg)
 {
 	const struct verdict *v = arg;
+	struct pool_snapshot *snap = catalog_snapshot(p->catalog, v->snap.uuid);
 
 	if (order_take(p->catalog, v->snap.uuid, p->self, v->size ? TAKE_HAS : TAKE_FAILED) &&
-	    v->size)
-		catalog_snapshot(p->catalog, v->snap.uuid)->size = v->size;
+	    v->size) {
+		snap->size = v->size;
+		snapshot_taker(snap, p->self)->was = v->machine == p->self ? 0 : v->machine;
+	}
 	return EXIT_OK;
 }
 
@@ -173,6 +185,11 @@ int take_check(struct pool *p, const u8 *uuid)
 	if (ret)
 		return ret;
 	judge(lv, &v);
+	/* Release 0.3 would take the record with the former node id for damaged. */
+	if (v.size && v.machine != p->self && !p->sight->upgraded) {
+		memory_put_off(p->memory, uuid, CHORE_CHECK, now_ms());
+		return thin_set_active(p->thin, lv, false);
+	}
 	ret = thin_set_active(p->thin, lv, false) ?: store_change(p, enter_verdict, &v);
 	if (!ret) {
 		printf("%s/%s@%s: %s\n", p->name, v.snap.volume, v.snap.name,

@@ -99,6 +99,14 @@ static int ask_for_members(struct pool *p, const u8 *uuid)
 	return EXIT_OK;
 }
 
+static int ask_to_lead(struct pool *p, const u8 *uuid)
+{
+	struct nl_volume *copy = pool_copy_up(p, uuid);
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_TRANSFER, .to = copy->node_id };
+
+	return pooled_fail(p, copy->name, ask_change(p->nl, POOLED_GROUP(p->name, uuid), &c));
+}
+
 /* @refused: see copy_found().  @refusal: see copy_start() */
 struct failure {
 	bool refused;
@@ -147,6 +155,8 @@ static int do_chore(struct pool *p, const struct chore *chore, const struct pool
 		return pooled_upgrade(p, v);
 	case CHORE_ASK:
 		return ask_for_members(p, chore->uuid);
+	case CHORE_LEAD:
+		return ask_to_lead(p, chore->uuid);
 	default:
 		return ask_group(p, v, &(struct raftblk_change){ .kind = RAFTBLK_CHANGE_RESIZE,
 								 .size = v->wanted_size / 512 });
@@ -248,7 +258,7 @@ static void do_chores(struct pool *p, const struct catalog *c, bool for_up, stru
 		else if (!for_up)
 			tell(p, chore, c ? catalog_volume(c, chore->uuid) : NULL);
 		/* A copy that stops again and again is started less and less often. */
-		if (ret || chore->kind == CHORE_ASK ||
+		if (ret || chore->kind == CHORE_ASK || chore->kind == CHORE_LEAD ||
 		    (chore->kind == CHORE_START && pool_copy_up(p, chore->uuid)))
 			memory_put_off(p->memory, chore->uuid, chore->kind, now_ms());
 		*(!ret || is_expected(p, chore, &f) ? &t->done : &t->failed) += 1;

@@ -2,19 +2,23 @@
 /* up and down for a pool: all its copies and devices on this machine come and go with the root. */
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "../cluster/attached.h"
+#include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/systemd.h"
 #include "../lib/terminal.h"
 #include "../module/volume.h"
 #include "admin.h"
 #include "devices.h"
+#include "presence.h"
 #include "suspect.h"
 #include "tend.h"
 
 #define LOCK_MS		60000	/* tend may hang on a disk, and must not block a shutdown */
 #define SHORT_LOCK_MS	5000
+#define POLL_MS		100
 #define ROUNDS		4
 
 /* systemd has to take the pool down later even if a copy is missing, so its unit must not fail. */
@@ -143,5 +147,16 @@ int down_with_units(struct nl *nl, struct nl_volume *vol, enum down_mode mode)
 	/* The unit of a log device runs only if that has come back after a failure. */
 	if (!ret && vol->has.log_path)
 		systemd_follow(vol->log_path, false);
+	return ret;
+}
+
+/* systemd starts no new tend while the old one runs. */
+int pool_stop(struct nl *nl, struct nl_volume *root, enum down_mode mode)
+{
+	int ret = down_with_units(nl, root, mode);
+	u64 until = now_ms() + POOL_PATIENCE_MS;
+
+	while (!ret && presence_test(PRESENCE_TEND, root->name) && now_ms() < until)
+		usleep(POLL_MS * 1000);
 	return ret;
 }

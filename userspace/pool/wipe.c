@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "../disk/overwrite.h"
+#include "../disk/ticket.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "admin.h"
@@ -39,12 +40,27 @@ static int count(const struct lvm_listing *s, const struct lv *thin, bool force,
 	return ret;
 }
 
-static int confirm(const char *name, const struct content *c, const struct wipe_request *q)
+/* Is another root of the pool on this machine?  A disk that does not answer may have one. */
+static bool has_other_root(const struct lv *root, bool *in_doubt)
+{
+	struct lvm_listing all __listing = { 0 };
+
+	*in_doubt = lvm_search(&all) || all.silent[0];
+	for_each_lv(lv, &all)
+		if (lv->kind == LV_ROOT && strcmp(lv->id, root->id) &&
+		    !memcmp(lv->pool, root->pool, sizeof(lv->pool)))
+			return true;
+	return false;
+}
+
+static int confirm(const char *name, bool stays, const struct content *c,
+		   const struct wipe_request *q)
 {
 	char warning[600] = "";
 
-	text_add(warning, sizeof(warning), "This machine leaves the pool '%s'. Its root is removed, ",
-		 name);
+	text_add(warning, sizeof(warning), stays ?
+		 "This machine keeps its other root of the pool '%s'. This root is removed, " :
+		 "This machine leaves the pool '%s'. Its root is removed, ", name);
 	text_add(warning, sizeof(warning), q->keep_copies ?
 		 "and its thin pool stays, with %u cop%s of volumes. A copy is of use again only after "
 		 "'raftblk join' and 'raftblk rescue'." : c->others ? "with %u cop%s of volumes." :
@@ -99,17 +115,21 @@ static int wipe_pool_parts(struct lvm_listing *s, const struct lv *root,
 	const struct lv *found = stock_of_pool(s, LV_THIN_POOL, super->uuid) ?:
 				       stock_of_pool(s, LV_THIN_POOL, old);
 	struct lv thin = found ? *found : (struct lv){ .kind = LV_OTHER };
-	bool has_thin = thin.kind == LV_THIN_POOL;
+	bool has_thin = thin.kind == LV_THIN_POOL, in_doubt;
+	bool stays = has_other_root(root, &in_doubt);
 	struct content c = { 0 };
 	int ret = EXIT_OK;
 
 	if (has_thin)
 		ret = stock_activate(s, &thin) ?: count(s, &thin, q->force, &c);
-	ret = ret ?: confirm(super->name, &c, q);
+	ret = ret ?: confirm(super->name, stays, &c, q);
 	if (!ret && has_thin && q->keep_copies)
 		tell_kept(s, &thin);
 	else if (!ret && has_thin)
 		ret = c.others ? remove_own(s, &thin) : lv_remove(LVS(&thin));
+	/* A machine that has replaced this disk may also be a client of the pool by now. */
+	if (stays || in_doubt || ticket_exists(super->name))
+		return ret;
 	for_each_attached(attached, super->uuid)
 		ret = ret ?: devices_remove(attached->name);
 	for_each_attached(attached, old)

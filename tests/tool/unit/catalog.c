@@ -335,6 +335,37 @@ static void test_stored_bytes(void)
 	} }, 0xf9bc7363, "and a snapshot");
 }
 
+/* Store @r, and read it again.  Return the byte that release 0.4 reads as the second taker's. */
+static u8 second_take(struct record *r)
+{
+	const u32 takers = 32 + 2 * RAFTBLK_NAME_LEN + 104;
+	u8 bytes[RECORD_BYTES];
+
+	record_encode(r, b.pool, bytes);
+	record_decode(r, b.pool, bytes);
+	return bytes[takers + 8 + 4];
+}
+
+static void test_former_id(void)
+{
+	struct record r = { RECORD_SNAPSHOT, .snapshot = {
+		.volume = "db", .name = "a", .nr_takers = 2,
+		.taker = { { 1, TAKE_HAS }, { 4, TAKE_HAS } },
+	} };
+	struct taker *t = &r.snapshot.taker[1];
+
+	check(second_take(&r) == TAKE_HAS && !t->was, "a taker has no former node id");
+	t->was = 3;
+	check(second_take(&r) == TAKE_READY && t->take == TAKE_HAS && t->was == 3,
+	      "one that has is unchecked for release 0.4");
+	r.snapshot.nr_takers = 1;
+	second_take(&r);
+	check(r.kind == RECORD_SNAPSHOT, "its entry is no damage after it has left");
+	r.snapshot.taker[r.snapshot.nr_takers++] = (struct taker){ 4, TAKE_READY };
+	check(second_take(&r) == TAKE_READY && t->take == TAKE_READY,
+	      "and does not spare it the next check");
+}
+
 void test_catalog(void)
 {
 	disk_make(&good);
@@ -344,6 +375,7 @@ void test_catalog(void)
 	test_stale();
 	test_no_false_alarm();
 	test_growth();
+	test_former_id();
 	test_profiles();
 	test_stored_bytes();
 }
