@@ -135,9 +135,13 @@ static void tell_unlisted(const struct pool *p, const struct lv *lv)
 
 int kept_adopt(struct pool *p, u32 machine)
 {
-	int ret = pool_look(p) ?: store_change(p, enter_places, NULL);
 	struct thin *t = p->thin;
+	int ret = thin_refresh(t, p->uuid, p->root->path);
 
+	/* pool_start() names a copy that stays inactive. */
+	if (!ret && t->nr)
+		thin_activate(t, NULL);
+	ret = ret ?: pool_look(p) ?: store_change(p, enter_places, NULL);
 	if (ret)
 		return ret;
 	for (const struct lv *lv = t->lv; lv < t->lv + t->nr; lv++) {

@@ -123,8 +123,8 @@
 	/* machines */ \
 	X(START, "start {hosts}") \
 	X(RECONNECT, " (or repair its network, or run 'raftblk up {pool}' there)") \
-	X(REPLACE_DISK, "if it has lost its disk, 'raftblk member replace {pool} {hosts}' prints " \
-	  "the command for a new one") \
+	X(REPLACE_DISK, "if it has lost its disk or its root, 'raftblk member replace {pool} {hosts}' " \
+	  "prints the command for a new one") \
 	X(DRAIN_IF_GONE, "if it is gone for good, run 'raftblk balance {pool} --drain {hosts}'") \
 	X(REMOVE_IF_GONE, "if it is gone for good, run 'raftblk member remove {pool} {hosts}'") \
 	X(REMOVE_OR_UNDRAIN, "run 'raftblk member remove {pool} {hosts}', or 'raftblk balance " \

@@ -226,7 +226,8 @@ static void advise_way_out(struct view *v)
 		return;
 	}
 	advise(v, ADVICE_RESCUE_BEST);
-	advise(v, v->vol->has.shards ? ADVICE_PAGE_SHARDS : ADVICE_PAGE_PLAIN);
+	advise(v, v->vol->is_pool ? ADVICE_PAGE_POOL :
+		  v->vol->has.shards ? ADVICE_PAGE_SHARDS : ADVICE_PAGE_PLAIN);
 }
 
 static void advise_waits(struct view *v)

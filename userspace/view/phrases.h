@@ -201,6 +201,7 @@
 	X(RESCUE_BEST, "this does not end by itself: make a new volume from the best copy. Run " \
 	  "'raftblk down {name} --force' on all machines, and follow") \
 	X(PAGE_PLAIN, " \"Which copy is newer\" in recovery.md") \
+	X(PAGE_POOL, " \"Rescue the pool\" in recovery-pool.md") \
 	X(PAGE_SHARDS, " recovery-shards.md") \
 	/* where to learn more */ \
 	X(ASK, "'raftblk status {full}' on {hosts} says more") \

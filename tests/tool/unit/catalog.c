@@ -350,7 +350,7 @@ static void test_former_id(void)
 {
 	struct record r = { RECORD_SNAPSHOT, .snapshot = {
 		.volume = "db", .name = "a", .nr_takers = 2,
-		.taker = { { 1, TAKE_HAS }, { 4, TAKE_HAS } },
+		.taker = { { 1, TAKE_HAS, 0 }, { 4, TAKE_HAS, 0 } },
 	} };
 	struct taker *t = &r.snapshot.taker[1];
 
@@ -361,7 +361,7 @@ static void test_former_id(void)
 	r.snapshot.nr_takers = 1;
 	second_take(&r);
 	check(r.kind == RECORD_SNAPSHOT, "its entry is no damage after it has left");
-	r.snapshot.taker[r.snapshot.nr_takers++] = (struct taker){ 4, TAKE_READY };
+	r.snapshot.taker[r.snapshot.nr_takers++] = (struct taker){ 4, TAKE_READY, 0 };
 	check(second_take(&r) == TAKE_READY && t->take == TAKE_READY,
 	      "and does not spare it the next check");
 }

@@ -180,7 +180,7 @@ static struct pool_volume *roll_back(u32 copies, struct placement where)
 	old = create(copies, where);
 	memcpy(r.replaces, old->uuid, sizeof(r.replaces));
 	sight_for_each_machine(m, &s)
-		snap.taker[snap.nr_takers++] = (struct taker){ m->id, TAKE_HAS };
+		snap.taker[snap.nr_takers++] = (struct taker){ m->id, TAKE_HAS, 0 };
 	catalog_add(&c, RECORD_SNAPSHOT)->snapshot = snap;
 	order_rollback_claim(&c, &r);
 	order_rollback(&c, &s, &r);
