@@ -22,6 +22,7 @@ LAB = {'nodes': 3, 'disk': '128M', 'extra_disks': {'b': '128M'}, 'mem': 320}
 TIMEOUT = 1500
 LONG = True
 
+LVM = 'DM_DISABLE_UDEV=1 lvm'       # no udev runs here
 DRIVER = '/sys/bus/virtio/drivers/virtio_blk'
 
 
@@ -123,10 +124,10 @@ def image_is_older(lab):
     _pool.down(n3)
     _older_image.restore(n3)
     _pool.load(n3)
-    n3.run('lvm lvchange --activate y vg/tank-root', timeout=120)
+    n3.run(f'{LVM} lvchange --activate y vg/tank-root', timeout=120)
     zero(n3, SUPERBLOCKS)
     refused(n3, f'up {POOL}', 'has lost its superblocks')
-    n3.run(f'lvm lvremove --yes {ROOT}', timeout=120)
+    n3.run(f'{LVM} lvremove --yes {ROOT}', timeout=120)
     for command in 'up', 'status':
         refused(n3, command, 'root is gone')
     join = invite(n1, n3, status_advice(lab, n1))
@@ -148,20 +149,21 @@ def image_is_older(lab):
 def old_disk_returns(lab):
     n1, _, n3 = lab
     new = f'/dev/second/{POOL}-root'
+    lab.allow(r'^raftblk.*: this client was removed from the volume')     # below the old root
     _pool.down(n3)
-    disk = n3.run('lvm vgchange --activate n vg >&2 && '
+    disk = n3.run(f'{LVM} vgchange --activate n vg >&2 && '
                   'basename $(readlink -f /sys/block/vda/device)', timeout=120).out.strip()
     _thin_faults.unplug(n3, 'vda')
     n3.run('lvm vgcreate --physicalextentsize 1M second /dev/vdb', timeout=120)
     type_on(n3, invite(n1, n3, status_advice(lab, n1), 'second'))
     n3.raftblk('down', POOL, timeout=300)
     n3.run(f'echo {disk} >{DRIVER}/bind && until [ -e /dev/vda ]; do sleep 1; done && '
-           'lvm lvchange --activate y vg/tank-root', timeout=120)
+           f'{LVM} lvchange --activate y vg/tank-root', timeout=120)
     refused(n3, f'up {ROOT}', 'is an old root')
-    n3.run(f'lvm lvchange --activate n {new}', timeout=120)
+    n3.run(f'{LVM} lvchange --activate n {new}', timeout=120)
     type_on(n3, f'raftblk up {ROOT}', check=False)
     expect('the old root is up', n3.status(POOL)['node_id'], 5)
-    n3.run(f'lvm lvchange --activate y {new}', timeout=120)
+    n3.run(f'{LVM} lvchange --activate y {new}', timeout=120)
     n3.raftblk('up', new, '--is-needed')
     said = type_on(n3, f'raftblk status {POOL}', check=False).out
     obey(n3, re.search('.*present root.*', said)[0], 'up')
@@ -172,7 +174,7 @@ def old_disk_returns(lab):
     obey(n3, type_on(n3, f'raftblk status {POOL}', check=False).out, 'wipe', '--yes')
     expect('the attachments', attached(n3), before)
     expect('the data', reads(n3, 'moved', 'e'))
-    _pool.down(n3)
+    n3.raftblk('down', POOL, timeout=300)
     n3.raftblk('wipe', new, '--yes', timeout=300)
     expect('the attachments without any root', attached(n3), [])
 
