@@ -156,6 +156,10 @@ definitions:
         name: io-waits
         value: 9
         doc: It has the device open for writing, and I/O has waited there for five seconds.
+      -
+        name: lost-blocks
+        value: 10
+        doc: It has lost blocks.  Since release 0.5.
   -
     type: flags
     name: feature
@@ -1157,6 +1161,11 @@ attribute-sets:
           The state has it while it is 1.
         checks:
           max: 1
+      -
+        name: first-lost
+        value: 104
+        type: u64
+        doc: Where the first of the lost-blocks begins, in bytes.  Absent if there is none.
   -
     name: client
     doc: A machine that may use the volume without a disk.
@@ -1261,6 +1270,13 @@ attribute-sets:
         value: 9
         type: u8
         doc: 1 if the last leader has said that it answers, and is catching up.
+        checks:
+          max: 1
+      -
+        name: lacks-blocks
+        value: 10
+        type: u8
+        doc: 1 if the last leader has said that it has lost blocks.  Absent otherwise.
         checks:
           max: 1
   -
@@ -2059,7 +2075,10 @@ attribute-sets:
         name: force
         value: 10
         type: flag
-        doc: Fence although this machine is fenced itself.  Requests with shard or uuid always do.
+        doc: >-
+          For fence: fence although this machine is fenced itself.  Requests with shard or uuid
+          always do.  For member-remove, after the error ENODATA: give up the blocks that only this
+          member may have.
       -
         name: if-idle
         value: 11
@@ -2237,6 +2256,7 @@ operations:
             - as-of
             - disk-silent
             - lost-blocks
+            - first-lost
             - elsewhere
             - log-path
             - log-silent
@@ -2350,7 +2370,7 @@ operations:
       flags: [admin-perm]
       do:
         request:
-          attributes: [name, minor, shard, uuid, one-group, node-id, copies]
+          attributes: [name, minor, shard, uuid, one-group, node-id, copies, force]
         reply:
           attributes: [refusal, may-take-effect, peer, asked, answered, answer-lost, keys-version]
     -

@@ -94,6 +94,7 @@ enum raftblk_member_flag {
  *	seconds.
  * @RAFTBLK_TROUBLE_IO_WAITS: It has the device open for writing, and I/O has waited there
  *	for five seconds.
+ * @RAFTBLK_TROUBLE_LOST_BLOCKS: It has lost blocks.  Since release 0.5.
  */
 enum raftblk_trouble {
 	RAFTBLK_TROUBLE_STALLED = 1,
@@ -106,6 +107,7 @@ enum raftblk_trouble {
 	RAFTBLK_TROUBLE_LOST_FULL = 128,
 	RAFTBLK_TROUBLE_CATCHUP_STALLED = 256,
 	RAFTBLK_TROUBLE_IO_WAITS = 512,
+	RAFTBLK_TROUBLE_LOST_BLOCKS = 1024,
 };
 
 /**
@@ -432,6 +434,7 @@ enum raftblk_a_volume {
 	RAFTBLK_A_VOLUME_OWNER_HOLDS = 101,		/* u8 */
 	RAFTBLK_A_VOLUME_STANDBY_ID = 102,		/* u32 */
 	RAFTBLK_A_VOLUME_STANDBY = 103,			/* u8 */
+	RAFTBLK_A_VOLUME_FIRST_LOST = 104,		/* u64 */
 
 	__RAFTBLK_A_VOLUME_MAX,
 	RAFTBLK_A_VOLUME_MAX = (__RAFTBLK_A_VOLUME_MAX - 1)
@@ -462,6 +465,7 @@ enum raftblk_a_holder {
 	RAFTBLK_A_HOLDER_LEADS = 7,		/* u8 */
 	RAFTBLK_A_HOLDER_GOOD = 8,		/* u8 */
 	RAFTBLK_A_HOLDER_CATCHING_UP = 9,	/* u8 */
+	RAFTBLK_A_HOLDER_LACKS_BLOCKS = 10,	/* u8 */
 
 	__RAFTBLK_A_HOLDER_MAX,
 	RAFTBLK_A_HOLDER_MAX = (__RAFTBLK_A_HOLDER_MAX - 1)

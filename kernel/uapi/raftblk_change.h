@@ -45,6 +45,9 @@ enum raftblk_set_role {
 #define RAFTBLK_TUNE_RATES	0x04
 #define RAFTBLK_TUNE_ALL	0x07
 
+/* In the part of a REMOVE, beside the number of copies.  Since release 0.5. */
+#define RAFTBLK_REMOVE_FORCE	0x80
+
 /* What LOCK does. */
 enum raftblk_lock_op {
 	RAFTBLK_LOCK_TAKE = 1,
@@ -81,7 +84,8 @@ enum raftblk_pause_op {
  * @part: for SET: enum raftblk_set_role; for RESIZE: 1 if the new space already holds zeros; for
  *	TUNE: RAFTBLK_TUNE_* flags; for ELECTION: 1 for Paxos; for SHARE: 1 for shared; for CACHE:
  *	1 for writeback; for FENCE: 1 to spare a machine that writes;
- *	for PAUSE: enum raftblk_pause_op; for REMOVE: the copies that have to stay, or 0
+ *	for PAUSE: enum raftblk_pause_op; for REMOVE: the copies that have to stay, or 0, and
+ *	RAFTBLK_REMOVE_FORCE
  * @family, @port, @addr: for SET: new address of the member, or all 0 to keep the present one.  For
  *	TUNE: @family is 1 if a majority has to confirm each read, else 0
  * @to: node id of the member to change; 0 for RESIZE, UPGRADE, ELECTION and SHARDS.  For SHARE

@@ -529,6 +529,7 @@ struct raftblk_disk_clients {
  * @good: bit i: config.member[i] answers, has all data, and has no trouble with its disk
  * @behind: bit i: it answers, and is catching up
  * @zero_shift: a request may discard, or zero, 8 MiB shifted left by this
+ * @lacking: bit i: it answers, and has lost blocks.  Only a leader sets this, since release 0.5
  * @key: the public keys of the members, unless the group is a shard
  */
 struct raftblk_disk_view {
@@ -541,7 +542,7 @@ struct raftblk_disk_view {
 	__le16 good;
 	__le16 behind;
 	__u8 zero_shift[2];
-	__u8 reserved[2];
+	__le16 lacking;
 	struct raftblk_disk_config config;
 	struct raftblk_disk_key key[RAFTBLK_MAX_MEMBERS];
 };

@@ -613,6 +613,8 @@ static void check_promotion(struct node *n)
 		    (!m->scarred && m->dur_last + PROMOTE_LAG < n->rep.raft.commit))
 			LOST("node %u: promotes node %u, which lacks what it would have to have",
 			     n->id, now->member[i].id);
+		if (n->config.member[was].replaces)
+			lost_check_replaced(n, n->config.member[was].replaces);
 	}
 }
 

@@ -22,7 +22,7 @@ static bool has_block(const struct node *n, u64 block)
 	u32 nsect = min_t(u64, RAFTBLK_BLOCK_SECTORS, n->rep.applied.volume_sectors - sector);
 
 	return n->exists && !n->incomplete && !node_is_witness(n) && !is_listed(n, block) &&
-	       !node_data_is_bad(n, sector, nsect);
+	       !node_data_is_bad(n, sector, nsect) && !check_has_left(n->group, n->id);
 }
 
 /* Is there a block in this range that no member has? */
@@ -71,4 +71,49 @@ u32 lost_overwrite(struct node *owner)
 		}
 	node_run(owner);
 	return nr;
+}
+
+/* ---- copies that leave ---- */
+
+static const struct node *given_up;
+static u32 given_up_id;
+
+/* The user has agreed to lose the blocks that only @n may have. */
+void lost_give_up(const struct node *n)
+{
+	given_up = n;
+	given_up_id = n->id;
+}
+
+static u64 stale_blocks(const struct node *n, u64 chunk)
+{
+	return n->up ? raftblk_lost_at(&n->rep.lost.list, chunk).stale : 0;
+}
+
+/*
+ * @leader begins to replace the copy @id.  All others may have caught up without one block.  The
+ * leader has heard of that, as it has not always heard of a block that a disk cannot read.
+ */
+void lost_check_replaced(const struct node *leader, u32 id)
+{
+	const struct raftblk_config *c = &leader->rep.raft.config;
+	const struct node *old = node_in(leader->group, id), *n;
+
+	if (!leader->group || !old || (old == given_up && id == given_up_id))
+		return;
+	for_each_member(n, leader->group) {
+		for (u32 i = 0; n->up && n != old && i < n->rep.lost.list.nr; i++) {
+			u64 chunk = n->rep.lost.list.at[i].chunk, all = ~0ULL;
+
+			for (const struct raftblk_member *m = c->member; m < c->member + c->nr; m++) {
+				const struct node *stays = node_in(leader->group, m->id);
+
+				if (stays && stays != old)
+					all &= stale_blocks(stays, chunk);
+			}
+			if (all)
+				LOST("node %u: replaces node %u, although all others lack a block",
+				     leader->id, id);
+		}
+	}
 }

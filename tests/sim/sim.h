@@ -104,7 +104,7 @@ u32 pairs_print(const struct counters *sum);
 	X(resizes) X(grows) X(resize_small) X(resize_away) X(resize_behind) X(resize_shrinks) \
 	X(witness_forgets) X(witness_waits) X(relays) X(helped) X(stranded) X(scars) X(scars_judged) \
 	X(flushes_stuck) X(logs_full) X(rounds) X(old_rotten) X(slots_lost) X(supers_lost) X(bad_blocks) X(reads_broken) X(looks) X(repairs) X(repair_writes_failed) X(repairs_failed) \
-	X(last_copies_bad) X(blocks_lost) X(reads_lost) X(lost_rewritten) \
+	X(last_copies_bad) X(blocks_lost) X(reads_lost) X(lost_rewritten) X(moves_forced) \
 	X(verify_seeds) X(verifies) X(verified) X(hashes) X(flips) X(flips_found) X(mended) \
 	X(scrubs) X(metadata_rotten) X(metadata_mended) \
 	X(majorities_wiped) X(verdicts) X(verdicts_tried) X(verdicts_tried_degraded) \
@@ -1048,6 +1048,8 @@ void hang_link(struct node *from, struct node *to);
 bool lost_is_any(u32 group, u64 sector, u32 nsect);
 bool lost_here(const struct node *n, u64 sector);
 u32 lost_overwrite(struct node *owner);
+void lost_give_up(const struct node *n);
+void lost_check_replaced(const struct node *leader, u32 id);
 
 /* ---- alive.c: a majority is sufficient ---- */
 

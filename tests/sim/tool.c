@@ -250,12 +250,30 @@ static void join(struct node *n, u32 replaces)
 	}
 }
 
+/* The move may wait for blocks that are lost for good.  After a while, the user forces it. */
+static void give_up_blocks(struct node *old)
+{
+	for (u64 since = sim.now; !check_has_left(old->group, old->id); tool_pass(4 * ELECTION)) {
+		struct raftblk_change c = CHANGE(REMOVE, .to = old->id);
+
+		if (ask_once(old->group, &c, NULL) == -ENODATA) {
+			COUNT(moves_forced);
+			lost_give_up(old);
+			c.force = true;
+			ask_once(old->group, &c, NULL);
+		}
+		tool_step(since, "the move of a copy");
+	}
+}
+
 static void replace(struct node *old)
 {
 	struct node *new = copy_any(old->group, false);
 
 	trace("tool: moves shard %u from machine %u to %u", old->group, old->slot, new->slot);
 	join(new, old->id);
+	if (sim.set.lse)
+		give_up_blocks(old);
 	AWAIT(check_has_left(old->group, old->id), "the move of a copy");
 	COUNT(copies_moved);
 }
@@ -350,6 +368,12 @@ void tool_create(void)
 			tool_add_client(n);
 }
 
+/* A machine may leave with the only readable copy of a block. */
+static bool may_remove(const struct node *n, u32 machines)
+{
+	return !sim.set.lse && !n->is_client && machines == sim.set.nodes && n->id <= SIM_NODES;
+}
+
 static void act_on_shards(struct node *n)
 {
 	u64 size = grow_size_at(sim.set.shards, NEVER);
@@ -368,9 +392,9 @@ static void act_on_shards(struct node *n)
 		tool_share(!writers_shared_since(0));
 	else if (what >= 18 && size < sim.set.volume_max)
 		resize(size + STRIPE);
-	else if (sim.set.lse || sim.set.copies == machines)
-		;	/* a new copy may get its data from the only one that has it */
-	else if (what < 12 && !n->is_client && machines == sim.set.nodes && n->id <= SIM_NODES)
+	else if (sim.set.copies == machines)
+		;	/* no machine could take a copy */
+	else if (what < 12 && may_remove(n, machines))
 		member_remove(n);
 	else if (what < 18)
 		move(copy_any(rnd_range(1, sim.set.shards), true));
@@ -386,9 +410,9 @@ static void act_on_pool(struct node *n)
 		machines += node_counts(m);
 	if (!node_counts(n))
 		member_add(n);
-	else if (sim.set.lse || sim.set.copies == machines)
+	else if (sim.set.copies == machines)
 		;	/* as above */
-	else if (chance(300) && !n->is_client && machines == sim.set.nodes && n->id <= SIM_NODES)
+	else if (chance(300) && may_remove(n, machines))
 		member_remove(n);
 	else if (chance(500))
 		move(copy_any(some_volume(), true));

@@ -107,6 +107,7 @@ static void group_facts(const struct node *n, struct raftblk_group_facts *f)
 			.connected = connected, .leads = connected && o->leads == machine,
 			.good = le16_to_cpu(o->view.good) >> i & 1,
 			.catching_up = le16_to_cpu(o->view.behind) >> i & 1,
+			.lacks_blocks = le16_to_cpu(o->view.lacking) >> i & 1,
 		};
 	}
 }

@@ -342,3 +342,104 @@ REPLICA_TEST(lost_verify, "a lost block does not count as a difference")
 	check(W1->rep.verify.state == RAFTBLK_VERIFY_OFF && !W1->rep.verify.status);
 	check(!W1->rep.verify.differ && !W1->rep.verify.skipped && !W1->rep.verify.left_out);
 }
+
+/* ---- a copy that may have a block stays ---- */
+
+#define FORCED(id)	((struct raftblk_change){ .kind = RAFTBLK_CHANGE_REMOVE, .to = (id), \
+						  .force = true })
+
+static bool is_member(const struct world *w, u32 id)
+{
+	return raftblk_config_find(&w->rep.raft.config, id) >= 0;
+}
+
+/* From now on, the members are the copies of a pool's volume, each on a machine of its own. */
+static void become_copies(void)
+{
+	for_each_world(w) {
+		w->rep.ini.borrows = true;
+		w->rep.super.copies = 1;
+		for (u32 i = 0; i < w->rep.raft.config.nr; i++)
+			w->rep.raft.config.member[i].machine = i + 1;
+	}
+}
+
+/* W2 is to replace the only copy, which cannot read a block just now. */
+static void move_only_copy(void)
+{
+	lose_block();
+	raftblk_ini_close(&W1->rep.ini, now);
+	pass(100);
+	become_copies();
+	W1->rep.raft.config.member[1].replaces = 1;
+	W1->rep.raft.config.member[1].flags = RAFTBLK_MEMBER_PROMOTE;
+	catches_up(W2);
+}
+
+REPLICA_TEST(lost_move_waits, "a move waits until the new copy has the blocks of the old one")
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = 1 };
+
+	move_only_copy();
+	pass(20000);
+	check(lost(W2) == 1 && raftblk_replica_first_lost(&W2->rep) == LOST);
+	check(is_member(W2, 1) && !raftblk_config_votes(&W1->rep.raft.config, 2));
+	check(change_now(W1, &c) == -ENODATA);
+	W1->bad[LOST / 8] = false;
+	pass(200000);
+	check(!is_member(W2, 1) && !lost(W2) && W2->data[LOST * 512] == 0xaa);
+}
+
+REPLICA_TEST(lost_move_forced, "a forced removal lets a move end without a lost block")
+{
+	struct raftblk_change c = FORCED(1), again = FORCED(1);
+
+	move_only_copy();
+	change_now(W1, &c);
+	pass(5000);
+	check(c.status == -EREMOTE || c.status == -EPERM || !c.status);
+	check(!is_member(W2, 1) && lost(W2) == 1 && !change_now(W2, &again));
+}
+
+REPLICA_TEST(lost_move_in_place, "a copy whose machine has begun a new one holds up nothing")
+{
+	move_only_copy();
+	W1->rep.raft.config.member[1].machine = 1;
+	pass(5000);
+	check(!is_member(W2, 1));
+}
+
+REPLICA_TEST(lost_removal, "no copy is removed while the others lack a block that it may have")
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = 3 }, forced = FORCED(3);
+	static struct raftblk_disk_view view;
+	struct raftblk_facts f;
+
+	one_voter(3);
+	write_much();
+	W1->bad[LOST / 8] = true;
+	world_start(W2);
+	catches_up(W2);
+	become_copies();
+	pass(2000);
+	raftblk_replica_facts(&W1->rep, now, &f);
+	check(raftblk_facts_troubled(&f, RAFTBLK_TROUBLE_LOST_BLOCKS) == 3);
+	raftblk_replica_view(&W1->rep, &view);
+	check(le16_to_cpu(view.lacking) == 3);
+	check(change_now(W1, &c) == -ENODATA && is_member(W1, 3));
+	check(!change_now(W1, &forced) && !is_member(W1, 3));
+}
+
+REPLICA_TEST(lost_removal_whole, "a copy may go if one that stays has all blocks")
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = 3 };
+
+	one_voter(3);
+	world_start(W2);
+	pass(1000);
+	W1->fail = BIT_ACT(REPAIR_WRITE);
+	W1->bad[LOST / 8] = true;
+	read_later(W1, LOST);
+	become_copies();
+	check(lost(W1) == 1 && !lost(W2) && !change_now(W1, &c));
+}

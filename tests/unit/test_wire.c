@@ -265,6 +265,7 @@ TEST(wire_change, "wire: changes are decoded as they were encoded, and invalid o
 		  .io_timeout_ms = 30000, .quorum_reads = true,
 		  .member = { .rate_min = 1, .rate_max = 1ULL << 40 } },
 		{ .kind = RAFTBLK_CHANGE_REMOVE, .to = 1, .copies = RAFTBLK_MEMBERS_LIMIT },
+		{ .kind = RAFTBLK_CHANGE_REMOVE, .to = 1, .copies = 2, .force = true },
 	};
 	struct raftblk_wire_change d, good;
 	struct raftblk_change back;

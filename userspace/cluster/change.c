@@ -40,6 +40,8 @@ static const struct refusal {
 	  "volume there" },
 	{ MEMBERSHIP, EHOSTDOWN, "the volume would lose its majority: of the remaining voters, too few "
 	  "can be reached and have caught up; start them, or wait until they have caught up" },
+	{ MEMBERSHIP, ENODATA, "the other copies have lost blocks, and that copy may have them; "
+	  "see 'raftblk status', and --force in 'raftblk help balance'" },
 	{ MEMBERSHIP, EADDRINUSE, "another member has that address; 'raftblk status' shows which" },
 
 	{ KIND(RESIZE), EFBIG, "no volume can be that large; give a smaller size" },

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <errno.h>
 #include <unistd.h>
 
 #include "../lib/clock.h"
@@ -85,11 +86,37 @@ static bool is_level(struct nl_volume *vol)
 	       !vol->has.catchup && self->has.lag && self->lag_time < LEVEL_MS;
 }
 
+/* Has this new copy of a shard caught up without some blocks? */
+static bool lacks_blocks(const struct group *group, struct nl_volume *vol)
+{
+	return group->shard && vol->lost_blocks && !vol->has.catchup &&
+	       or_zero(member_self(vol), replaces);
+}
+
+/* Ask the leader whether it keeps the old copy for those.  Unforced, it removes nothing. */
+static int settle_blocks(struct nl *nl, const struct group *group, struct nl_volume *vol,
+			 enum lost_blocks_choice choice)
+{
+	if (ask_removal(nl, group, member_self(vol)->replaces, 0, choice) != -ENODATA)
+		return EXIT_OK;
+	progress_end();
+	return fail(REFUSED(LAST_COPY), "%s keeps its old copy, because the new one here lacks %llu block%s of "
+		    "4 KiB, from byte %llu of the shard on. The old copy leaves by itself when it has sent "
+		    "those blocks, or when they are written again. 'raftblk balance %s --force' on this "
+		    "machine gives them up", GROUP_TEXT(group), (unsigned long long)vol->lost_blocks,
+		    vol->lost_blocks == 1 ? "" : "s", (unsigned long long)vol->first_lost, group->root);
+}
+
 int member_wait_joined(struct nl *nl, const struct group *group)
+{
+	return member_wait_replaced(nl, group, KEEP_BLOCKS);
+}
+
+int member_wait_replaced(struct nl *nl, const struct group *group, enum lost_blocks_choice choice)
 {
 	const char *name = GROUP_TEXT(group);
 	u64 moved_at = now_ms(), last_seen = 0;
-	u32 level = 0;
+	u32 level = 0, lacking = 0;
 
 	while (now_ms() - moved_at < STALL_MS) {
 		struct nl_volume *vol __put = NULL;
@@ -103,6 +130,11 @@ int member_wait_joined(struct nl *nl, const struct group *group)
 			progress_end();
 			return ret;
 		}
+		lacking = lacks_blocks(group, vol) ? lacking + 1 : 0;
+		if (lacking && !(lacking % LEVEL_LOOKS))
+			ret = settle_blocks(nl, group, vol, choice);
+		if (ret)
+			return ret;
 		if (member_seen(vol) != last_seen)
 			moved_at = now_ms();
 		last_seen = member_seen(vol);

@@ -18,7 +18,8 @@ static void put_member(struct nlmsghdr *nlh, const struct raftblk_change *c)
 {
 	mnl_attr_put_u32(nlh, RAFTBLK_A_CHANGE_NODE_ID, c->to);
 	nl_put_flag(nlh, RAFTBLK_A_CHANGE_ONE_GROUP, c->kind != RAFTBLK_CHANGE_TRANSFER);
-	nl_put_flag(nlh, RAFTBLK_A_CHANGE_FORCE, c->kind == RAFTBLK_CHANGE_FENCE && !c->by);
+	nl_put_flag(nlh, RAFTBLK_A_CHANGE_FORCE,
+		    c->kind == RAFTBLK_CHANGE_FENCE ? !c->by : c->force);
 	nl_put_flag(nlh, RAFTBLK_A_CHANGE_IF_IDLE, c->if_idle);
 	if (c->kind == RAFTBLK_CHANGE_UNFENCE)
 		mnl_attr_put_u64(nlh, RAFTBLK_A_CHANGE_FENCED_AT, c->fenced_at);

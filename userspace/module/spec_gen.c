@@ -49,11 +49,12 @@ static const char *const spec_trouble_names[] = {
 	[7] = "lost-full",
 	[8] = "catchup-stalled",
 	[9] = "io-waits",
+	[10] = "lost-blocks",
 };
 
 const struct spec_enum spec_trouble = {
 	.names = spec_trouble_names,
-	.nr = 10,
+	.nr = 11,
 };
 
 static const char *const spec_feature_names[] = {
@@ -307,11 +308,12 @@ static const struct spec_attr spec_set_holder_attrs[] = {
 	{ SPEC_FIELD(nl_holder, leads, 7, SPEC_BOOL) },
 	{ SPEC_FIELD(nl_holder, good, 8, SPEC_BOOL) },
 	{ SPEC_FIELD(nl_holder, catching_up, 9, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_holder, lacks_blocks, 10, SPEC_BOOL) },
 };
 
 const struct spec_set spec_set_holder = {
 	.attrs = spec_set_holder_attrs,
-	.nr = 8,
+	.nr = 9,
 	.size = sizeof(struct nl_holder),
 };
 
@@ -647,6 +649,7 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	{ SPEC_FIELD(nl_volume, standby_ids, 102, SPEC_U32),
 	  .nested = &spec_set_number, .multi = true },
 	{ SPEC_FIELD(nl_volume, standby, 103, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_volume, first_lost, 104, SPEC_U64) },
 	{ SPEC_FIELD(nl_volume, groups, 0, SPEC_NEST),
 	  .nested = &spec_set_group, .multi = true },
 	{ SPEC_FIELD(nl_volume, device, 0, SPEC_STRING) },
@@ -660,6 +663,6 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 
 const struct spec_set spec_set_volume = {
 	.attrs = spec_set_volume_attrs,
-	.nr = 103,
+	.nr = 104,
 	.size = sizeof(struct nl_volume),
 };

@@ -151,8 +151,9 @@ struct nl_holder {
 	bool leads;
 	bool good;
 	bool catching_up;
+	bool lacks_blocks;
 	struct {
-		u8 id, machine, flags, replaces, connected, leads, good, catching_up;
+		u8 id, machine, flags, replaces, connected, leads, good, catching_up, lacks_blocks;
 	} has;
 };
 extern const struct spec_set spec_set_holder;
@@ -455,6 +456,7 @@ struct nl_volume {
 	bool owner_holds;
 	struct nl_number *standby_ids;
 	bool standby;
+	u64 first_lost;
 	struct nl_group *groups;
 	const char *device;
 	const char *state;
@@ -478,7 +480,8 @@ struct nl_volume {
 		u8 keys_changing, secrets, ticket, client_name, clients, shards, copies, shard;
 		u8 overview, holders, writes_once, far_leader, cache, lost_writes, is_pool, pool;
 		u8 bare, suspect, recalling, set_back, data_generation, lease_until, owner_holds;
-		u8 standby_ids, standby, groups, device, state, cause, spare, service, why, next;
+		u8 standby_ids, standby, first_lost, groups, device, state, cause, spare, service;
+		u8 why, next;
 	} has;
 };
 extern const struct spec_set spec_set_volume;

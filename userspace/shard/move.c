@@ -60,10 +60,9 @@ static int await_news(struct mover *m, u32 shard, u32 id, bool stay)
 		    "'raftblk status'", site->root.name, shard);
 }
 
-static int drop(struct mover *m, u32 shard, u32 id)
+static int drop(struct mover *m, u32 shard, u32 id, enum lost_blocks_choice choice)
 {
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = id };
-	int err = ask_change(m->site->nl, SHARD_GROUP(m->site->root.name, shard), &c);
+	int err = ask_removal(m->site->nl, SHARD_GROUP(m->site->root.name, shard), id, 0, choice);
 
 	if (err == -ESTALE) {
 		printf("shard %u: that copy stays, because it is needed by now\n", shard);
@@ -71,15 +70,15 @@ static int drop(struct mover *m, u32 shard, u32 id)
 		return EXIT_OK;
 	}
 	/* Another machine may have been faster. */
-	if (err && err != -ENOENT && err != -EINPROGRESS)
+	if (err && err != -EINPROGRESS)
 		return shard_failed(m, shard, err);
 	return await_news(m, shard, id, false);
 }
 
 static int await_copy(struct mover *m, u32 shard, u32 id)
 {
-	return member_wait_joined(m->site->nl, SHARD_GROUP(m->site->root.name, shard)) ?:
-	       await_news(m, shard, id, true);
+	return member_wait_replaced(m->site->nl, SHARD_GROUP(m->site->root.name, shard),
+				    m->site->lost_blocks) ?: await_news(m, shard, id, true);
 }
 
 /* A new copy of a shard.  @bytes: the shard's size when the logical volume was made */
@@ -209,7 +208,7 @@ static int resume(struct mover *m, u32 shard)
 	u32 id = shard_holder_on(&m->now.shard[shard], site->root.node_id)->id;
 
 	if (!lvm_has(&site->lvm, shard))
-		return drop(m, shard, id);
+		return drop(m, shard, id, GIVE_UP_BLOCKS);
 	return (site_copy_is_up(site, shard) ? EXIT_OK : site_up_copy(site, shard, false)) ?:
 	       await_copy(m, shard, id);
 }
@@ -225,7 +224,7 @@ int move_step(struct mover *m, const struct step *step)
 	case STEP_RESUME:
 		return resume(m, step->shard);
 	case STEP_DROP:
-		ret = drop(m, step->shard, step->other.id) ?: move_look(m);
+		ret = drop(m, step->shard, step->other.id, m->site->lost_blocks) ?: move_look(m);
 		if (!ret && !shard_holder_on(&m->now.shard[step->shard], step->other.machine))
 			move_note_giver(m, step->other.machine);
 		return ret;

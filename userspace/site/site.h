@@ -7,18 +7,21 @@
 #ifndef RAFTBLK_TOOL_SITE_H
 #define RAFTBLK_TOOL_SITE_H
 
+#include "../cluster/removal.h"
 #include "../module/nl.h"
 #include "lvm.h"
 
 /**
  * struct site - what one machine has of a volume with shards
  * @root: the superblock of its root member, without secrets
+ * @lost_blocks: whether the user lets a copy go that may have blocks which the others have lost
  * @lock: a file that keeps other commands from changing the copies; -1: none
  */
 struct site {
 	struct nl *nl;
 	struct raftblk_super root;
 	struct lvm lvm;
+	enum lost_blocks_choice lost_blocks;
 	int lock;
 };
 

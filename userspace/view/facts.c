@@ -82,6 +82,7 @@ static void holders_read(struct nl_volume *vol, struct nl_holder *holders,
 				.machine = facts_bit(vol, vol->has.pool ? h->id : h->machine),
 				.flags = h->flags, .connected = h->connected, .leads = h->leads,
 				.good = h->good, .catching_up = h->catching_up,
+				.lacks_blocks = h->lacks_blocks,
 			};
 }
 

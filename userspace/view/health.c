@@ -138,11 +138,25 @@ bool health_needs_self(struct nl_volume *vol, char why[HEALTH_TEXT])
 	return warn(&v, why);
 }
 
-/* What this machine could not read, or not get from the others, may be on a disk that was away. */
+/* The machines that have lost blocks, of the volume or of a shard. */
+static u32 lacking_blocks(const struct view *v)
+{
+	u32 set = raftblk_facts_troubled(&v->facts, RAFTBLK_TROUBLE_LOST_BLOCKS);
+
+	for (u32 group = !member_is_client(v->vol); group <= v->verdict.shards; group++)
+		set |= v->verdict.group[group].lacking;
+	return set;
+}
+
+/* What a machine could not read, or not get from the others, may be on a disk that was away. */
 static void state_may_have_blocks(struct view *v, u32 it)
 {
+	u32 others = lacking_blocks(v) & ~it;
+
 	if (v->vol->lost_blocks && it & with_data(v) & ~raftblk_facts_self(&v->facts))
 		state(v, CONDITION_MAY_HAVE_BLOCKS, .on = it, .amount = v->vol->lost_blocks);
+	else if (others && it & with_data(v))
+		state(v, CONDITION_MAY_HAVE_OTHERS_BLOCKS, .on = it, .amount = others);
 }
 
 static int spare_without(const struct view *v, u32 without)
@@ -366,6 +380,18 @@ static void explain(struct view *v, enum volume_condition condition, enum volume
 	advise(v, advice);
 }
 
+static void explain_lost_blocks(struct view *v)
+{
+	u32 others = lacking_blocks(v);
+
+	if (v->facts.lost_blocks) {
+		explain(v, CONDITION_LOST_BLOCKS, ADVICE_READ_DMESG, v->vol->lost_blocks);
+	} else if (others) {
+		state(v, CONDITION_OTHERS_LOST_BLOCKS, .on = others);
+		advise(v, ADVICE_ASK_FOR_BLOCKS, .on = others);
+	}
+}
+
 static void explain_working(struct view *v)
 {
 	struct nl_verify *verify = &v->vol->verify;
@@ -389,8 +415,7 @@ static void explain_working(struct view *v)
 		explain(v, CONDITION_RESTLESS, ADVICE_CHECK_RESTLESS, 0);
 	if (v->facts.differ)
 		explain(v, CONDITION_DIFFER, ADVICE_HELP_VERIFY, verify->differ - verify->mended);
-	if (v->facts.lost_blocks)
-		explain(v, CONDITION_LOST_BLOCKS, ADVICE_READ_DMESG, v->vol->lost_blocks);
+	explain_lost_blocks(v);
 }
 
 /* ---- the verdict ---- */

@@ -72,6 +72,8 @@
 	/* what a change of the members would do */ \
 	X(THEN_NO_SPARE, " After this, one more failure can stop '{name}'.") \
 	X(THEN_ONE_COPY, " After this, only {hosts} has a whole copy of the data.") \
+	X(MAY_HAVE_OTHERS_BLOCKS, " {hosts} may have the only copy of blocks that are missing on " \
+	  "{others}.") \
 	X(MAY_HAVE_BLOCKS, " {amount} blocks are missing on this machine, and {hosts} may have " \
 	  "the only copy of them.") \
 	/* while I/O goes on */ \
@@ -86,6 +88,7 @@
 	X(WRITER_LOST, "{user} has the right to write, but is not connected to the leader") \
 	X(RESTLESS, "leaders keep changing, and I/O pauses each time") \
 	X(DIFFER, "{amount} blocks differ between the members") \
+	X(OTHERS_LOST_BLOCKS, "{hosts} {has|have} lost blocks") \
 	X(LOST_BLOCKS, "{amount} blocks are missing on this machine") \
 	/* while I/O waits */ \
 	X(NO_COPY, "no member has all of the data, and I/O waits") \
@@ -215,6 +218,7 @@
 	X(ASK_POOL, "see 'raftblk status {pool}'") \
 	X(UPGRADE, "load the module of 0.4 here, and run 'raftblk upgrade {name}' on a member") \
 	X(HELP_VERIFY, "'raftblk help verify' says how to repair them") \
+	X(ASK_FOR_BLOCKS, "dmesg on {any} names the lost blocks") \
 	X(READ_DMESG, "dmesg says which blocks are missing, and what to do") \
 	/* shards */ \
 	X(UP_COPY, "run 'raftblk up {name}'; if the copy is lost, run 'raftblk balance {name}' on " \

@@ -49,6 +49,8 @@ struct raftblk_asker {
  * @by: FENCE: node id of the member that asks, or 0
  * @if_idle: FENCE: refuse if @to has the device open for writing
  * @copies: REMOVE, in a pool: so many voters have to stay.  0: as many as the superblock says
+ * @force: REMOVE: give up the blocks that only this member may have.  If it is being replaced, wait
+ *	for that.  A leader of release 0.4 hangs up, so set this only after -ENODATA
  * @fenced_at: UNFENCE: index of the entry that has fenced the member: the version of its row
  * @learner: JOIN: the joiner stays a learner.  Ignored with @witness or @member.replaces
  * @witness: JOIN: the joiner is a witness.  It becomes a voter when it has the log
@@ -105,7 +107,8 @@ struct raftblk_asker {
  *   replaced, or replaces another one; -EADDRINUSE: another member has that address; -EINVAL: bad
  *   address; -EBUSY: the member is the last voter with data; -ETXTBSY: the member has the device
  *   open for writing; -EHOSTDOWN: the other voters that can be reached are no majority
- * - REMOVE: -ESTALE: a shard, or a volume of a pool, would lack a copy
+ * - REMOVE, in a shard or a volume of a pool: -ESTALE: it would lack a copy; -ENODATA: the other
+ *   members have lost blocks, which this one may have
  * - JOIN: -ENOENT: there is no member to replace; -ENOSPC: too many members;
  *   -EOPNOTSUPP: a member with data cannot replace a witness, nor the reverse, and a volume with
  *   shards has neither witnesses nor learners; -EIDRM: the joiner
@@ -153,6 +156,7 @@ struct raftblk_change {
 	u32 by;
 	bool if_idle;
 	u8 copies;
+	bool force;
 	u64 fenced_at;
 	bool learner;
 	bool witness;

@@ -217,6 +217,7 @@ static u64 data_version(const void *body)
 #define ACK_FIELDS									\
 	INDEX(ack.commit, commit),							\
 	BITS(ack.incomplete, flags, RAFTBLK_MSG_F_INCOMPLETE),				\
+	BITS(ack.lost_blocks, flags, RAFTBLK_MSG_F_LOST_BLOCKS),			\
 	BITS(ack.stuck, flags, RAFTBLK_MSG_F_STUCK)
 #define LIST_FIELDS									\
 	CTX,										\

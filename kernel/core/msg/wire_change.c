@@ -23,6 +23,13 @@ static int decode_set(struct raftblk_change *c, const struct raftblk_wire_change
 	return raftblk_addr_decode(&c->member.addr, d->family, d->port, d->addr);
 }
 
+static int decode_remove(struct raftblk_change *c, const struct raftblk_wire_change *d)
+{
+	c->force = d->part & RAFTBLK_REMOVE_FORCE;
+	c->copies = d->part & ~RAFTBLK_REMOVE_FORCE;
+	return c->copies > RAFTBLK_MEMBERS_LIMIT || d->family ? -EPROTO : 0;
+}
+
 /* Some changes are about the whole volume, so the fields for a member have to be 0. */
 static bool names_member(const struct raftblk_wire_change *d)
 {
@@ -183,9 +190,9 @@ int raftblk_change_decode(struct raftblk_change *c, const struct raftblk_wire_ch
 	c->to = le32_to_cpu(d->to);
 	if (c->kind == RAFTBLK_CHANGE_SET)
 		return decode_set(c, d);
-	if (c->kind == RAFTBLK_CHANGE_REMOVE && d->part <= RAFTBLK_MEMBERS_LIMIT)
-		c->copies = d->part;
-	return d->part != c->copies || d->family ? -EPROTO : 0;
+	if (c->kind == RAFTBLK_CHANGE_REMOVE)
+		return decode_remove(c, d);
+	return d->part || d->family ? -EPROTO : 0;
 }
 
 u8 raftblk_change_command(enum raftblk_change_kind kind)
@@ -212,7 +219,7 @@ void raftblk_change_encode(const struct raftblk_change *c, struct raftblk_wire_c
 		d->size = cpu_to_le64(c->size);
 	}
 	if (c->kind == RAFTBLK_CHANGE_REMOVE)
-		d->part = c->copies;
+		d->part = c->copies | (c->force ? RAFTBLK_REMOVE_FORCE : 0);
 	if (c->kind == RAFTBLK_CHANGE_UPGRADE)
 		d->features = cpu_to_le64(c->features);
 	if (c->kind == RAFTBLK_CHANGE_ELECTION)

@@ -347,6 +347,7 @@ static void poll_vote_req(struct raft *r, struct raft_peer *p, struct raftblk_ms
 static void poll_state(const struct raft *r, struct raftblk_msg *m)
 {
 	m->ack.stuck = r->stuck.disk;
+	m->ack.lost_blocks = r->lost_blocks;
 	if (!r->incomplete)
 		return;
 	m->ack.incomplete = true;

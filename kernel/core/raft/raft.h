@@ -121,6 +121,7 @@ struct raft_params {
  *	member votes for candidates whose log reaches @boundary, even if its own log reaches further
  * @seen_commit: while incomplete: highest index that is committed according to other members.
  *	Entries up to there may still be missing here
+ * @lost_blocks: set by the replica: this member has lost blocks
  * @config: the configuration in force: the newest in the log, committed or not
  * @past: the configurations before @config, oldest first; they come back if the log is cut
  * @incoming: work space for the next configuration
@@ -147,6 +148,7 @@ struct raft {
 	bool incomplete;
 	struct raftblk_point boundary;
 	u64 seen_commit;
+	bool lost_blocks;
 
 	struct raft_device device;
 	struct raft_lead lead;
@@ -413,6 +415,9 @@ u32 raft_reachable(const struct raft *r, u64 now);
 /* The same, but without this leader if it was allowed to go down. */
 u32 raft_staying(const struct raft *r, u64 now);
 
+/* Leader: may member @id have a block that all other members lack? */
+bool raft_may_have_last_block(const struct raft *r, u64 now, u32 id);
+
 /*
  * Node id of the best successor: the complete voter with data whose log reaches furthest.  0 if
  * there is none, or if it lacks more than RAFT_HAND_OVER_LAG entries.
@@ -524,6 +529,11 @@ static inline void raft_set_device(struct raft *r, const struct raft_device *dev
 {
 	r->device = *device;
 	r->election.needed = device->holding || opening;
+}
+
+static inline void raft_set_lost_blocks(struct raft *r, bool any)
+{
+	r->lost_blocks = any;
 }
 
 static inline void raft_set_busy(struct raft *r, bool busy)

@@ -223,6 +223,29 @@ u32 raft_staying(const struct raft *r, u64 now)
 	return self >= 0 && now < r->peer[self].leaves_until ? mask & ~(1U << self) : mask;
 }
 
+/*
+ * The leader knows which members have lost blocks, but not which blocks.  So one other member has
+ * to have them all.  A member that does not answer, or does not keep up, proves nothing.
+ */
+bool raft_may_have_last_block(const struct raft *r, u64 now, u32 id)
+{
+	bool lost = false;
+	u32 i;
+
+	for (i = 0; i < r->config.nr; i++) {
+		const struct raft_peer *p = &r->peer[i];
+		bool self = p->id == r->id;
+
+		if (p->id == id || !raftblk_member_has_data(&r->config.member[i]))
+			continue;
+		if (self ? r->lost_blocks : p->lost_blocks)
+			lost = true;
+		else if (self || (p->counted && raft_is_ready(r, p, now)))
+			return false;
+	}
+	return lost;
+}
+
 u32 raft_successor(const struct raft *r, u64 now)
 {
 	u32 mask = raft_reachable(r, now);
@@ -261,16 +284,19 @@ void raft_step_aside(struct raft *r, u64 now)
 
 /*
  * May learner @m take the place of the member that it replaces?  Return false while the old member
- * has the device open, or if the reachable members would not be a majority after the change.
+ * has the device open or may have a block that the others lack, or if the reachable members would
+ * not be a majority after the change.
  */
 static bool raft_may_replace(struct raft *r, u64 now, const struct raftblk_member *m)
 {
 	int old = raftblk_config_find(&r->config, m->replaces);
-	u32 mask = raft_staying(r, now);
+	u32 mask = raft_staying(r, now), bit = 1U << (m - r->config.member);
 
 	if (old < 0)
 		return true;
-	if (r->device.waiting & (1U << (m - r->config.member)))
+	if (r->device.waiting & bit)
+		return false;
+	if (r->device.careful & bit && raft_may_have_last_block(r, now, m->replaces))
 		return false;
 	r->incoming = r->config;
 	if (raftblk_member_votes(&r->incoming.member[old]))

@@ -115,6 +115,7 @@ struct raft_vote {
  *	may be about to catch up and empty its log.  This is the last entry that this log had
  *	dropped when the peer still needed it, or a higher boundary that the peer was told
  * @incomplete: its last answer said that it is catching up
+ * @lost_blocks: its last answer said that it has lost blocks
  * @next: leader, or with @gives: next index to send
  * @inflight_bytes: leader: bytes of payload that were sent but not acknowledged
  * @probe_sent: leader: the probe was sent and not answered; it is sent again at @probe_at
@@ -161,6 +162,7 @@ struct raft_peer {
 	bool disk_stuck;
 	u64 leaves_until;
 	bool incomplete;
+	bool lost_blocks;
 	u8 claimed;
 	struct raft_vote vote;
 	struct {
@@ -296,6 +298,7 @@ struct raft_paxos {
  *	the owner is gone, else 0.  The next leader is told
  * @unsure: this witness leads, and is about to know whether the owner is gone
  * @waiting: bit i: config.member[i] is to replace a member that may have the device open
+ * @careful: bit i: config.member[i] is to replace a member that must not take a block with it
  * @held_from: 0, or a joint configuration with this index or a higher one must not end yet
  */
 struct raft_device {
@@ -304,6 +307,7 @@ struct raft_device {
 	u64 gone;
 	bool unsure;
 	u32 waiting;
+	u32 careful;
 	u64 held_from;
 };
 

@@ -529,6 +529,9 @@ u64 raftblk_replica_waiting_ms(const struct raftblk_replica *rep);
  */
 u64 raftblk_replica_data_generation(const struct raftblk_replica *rep);
 
+/* The first sector of the first lost block.  There has to be one. */
+u64 raftblk_replica_first_lost(const struct raftblk_replica *rep);
+
 /* Return what is known of member @id, or NULL. */
 const struct raftblk_member_health *raftblk_health_find(const struct raftblk_replica *rep, u32 id);
 

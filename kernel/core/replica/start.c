@@ -61,7 +61,6 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 	rep->ckpt = *ckpt;
 	raftblk_feature_init(rep);
 	raftblk_apply_init(rep, &raftblk_apply_users);
-	raftblk_lost_init(rep);
 	raftblk_owner_load(&rep->ini, ckpt->applied.owner);
 	rep->vmap = vmap;
 	/* After a rescue, the data area may have changes that the map does not know of. */
@@ -71,6 +70,7 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 	params->random(rep->log.hash_key, sizeof(rep->log.hash_key));
 	raft_init(&rep->raft, super->node_id, &params->raft, &rep->log, vote,
 		  &ckpt->applied.config);
+	raftblk_lost_init(rep);
 	memset(out, 0, sizeof(*out));
 	err = raftblk_once_init(rep);
 	if (!err)

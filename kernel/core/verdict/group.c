@@ -68,6 +68,8 @@ static enum raftblk_cause cause_of_risk(const struct raftblk_group_verdict *g, u
 		return g->shard ? RAFTBLK_CAUSE_FEW_COPIES : RAFTBLK_CAUSE_STALLED;
 	if (g->cut)
 		return RAFTBLK_CAUSE_CUT;
+	if (g->lacking)
+		return RAFTBLK_CAUSE_LOST_BLOCKS;
 	return g->behind || g->copies < copies ? RAFTBLK_CAUSE_CATCHING_UP : RAFTBLK_CAUSE_NONE;
 }
 
@@ -81,6 +83,8 @@ static void add_answer(struct raftblk_group_verdict *g, const struct raftblk_hol
 		g->behind |= h->machine;
 	else if (h->good)
 		g->good |= h->machine;
+	if (h->lacks_blocks)
+		g->lacking |= h->machine;
 	if (h->good && !h->connected)
 		g->cut |= h->machine;
 }

@@ -18,7 +18,7 @@
 struct raftblk_holder_facts {
 	u32 machine;
 	u32 flags;
-	bool connected, leads, good, catching_up;
+	bool connected, leads, good, catching_up, lacks_blocks;
 };
 
 /**
@@ -49,6 +49,7 @@ struct raftblk_quorum {
  * @answering: those that answer, this machine or the leader
  * @good: those of them that have all data, and store what they get
  * @behind: those that are catching up
+ * @lacking: those that have lost blocks
  * @cut: those that are good, but that this machine does not reach
  * @unreached: those that this machine does not reach, while it reaches a majority but no leader.
  *	One of them probably leads
@@ -60,7 +61,7 @@ struct raftblk_group_verdict {
 	u32 shard;
 	enum raftblk_cause cause;
 	struct raftblk_quorum old, new;
-	u32 holders, data, answering, good, behind, cut, unreached, leader;
+	u32 holders, data, answering, good, behind, lacking, cut, unreached, leader;
 	u32 copies, strays;
 };
 

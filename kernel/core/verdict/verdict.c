@@ -241,7 +241,7 @@ static enum raftblk_cause cause_of_risk(const struct raftblk_facts *f)
 		return RAFTBLK_CAUSE_LOST_LOG;
 	if (f->leaders_lost >= RAFTBLK_RESTLESS)
 		return RAFTBLK_CAUSE_RESTLESS;
-	if (f->lost_blocks)
+	if (f->lost_blocks || raftblk_facts_troubled(f, RAFTBLK_TROUBLE_LOST_BLOCKS))
 		return RAFTBLK_CAUSE_LOST_BLOCKS;
 	if (f->differ)
 		return RAFTBLK_CAUSE_DIFFER;

@@ -70,6 +70,7 @@ static int parse_fence(struct raftblk_change_cmd *cmd)
 
 static int parse_remove(struct raftblk_change_cmd *cmd)
 {
+	cmd->change.force = attr(cmd, FORCE);
 	if (!attr(cmd, COPIES))
 		return 0;
 	cmd->change.copies = nla_get_u32(attr(cmd, COPIES));

@@ -335,7 +335,9 @@ static int put_log(struct sk_buff *skb, const struct raftblk_replica *rep)
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_EXTENT_SIZE, rep->vmap->extent_sectors << 9) ?:
 	       put_u64(skb, RAFTBLK_A_VOLUME_DATA_GENERATION,
 		       raftblk_replica_data_generation(rep)) ?:
-	       put_u64(skb, RAFTBLK_A_VOLUME_LOST_BLOCKS, raftblk_lost_count(&rep->lost.list));
+	       put_u64(skb, RAFTBLK_A_VOLUME_LOST_BLOCKS, raftblk_lost_count(&rep->lost.list)) ?:
+	       (rep->lost.list.nr ? put_u64(skb, RAFTBLK_A_VOLUME_FIRST_LOST,
+					    raftblk_replica_first_lost(rep) << 9) : 0);
 }
 
 int raftblk_copy_report(struct sk_buff *skb, struct raftblk_group *grp, u64 now)

@@ -310,8 +310,11 @@ static int remove_build(struct raftblk_replica *rep, struct raftblk_config *conf
 	const struct raftblk_member *m = &config->member[raftblk_config_find(config, id)];
 	bool votes = raftblk_member_votes(m);
 
+	if (raftblk_lost_guards(rep, id) && raft_may_have_last_block(&rep->raft, rep->now, id))
+		return -ENODATA;
+	/* While a forced removal waits, the replacement does not wait for lost blocks. */
 	if (is_replaced(config, id))
-		return -EALREADY;
+		return c->force ? -EAGAIN : -EALREADY;
 	if (is_last_voter(config, m))
 		return -EBUSY;
 	/* The group needs this copy.  The tool's census was out of date. */
@@ -385,12 +388,13 @@ static int edit_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	if (rep->raft.lead.transfer_to)
 		return -EAGAIN;
 	/*
-	 * While another change is under way, TUNE waits, and all other changes are refused.  Check
-	 * this first, because it is uncertain who is a member until that change is committed.
+	 * While another change is under way, TUNE waits.  So does a forced REMOVE, which may have
+	 * let that change begin.  All other changes are refused.  Check this first, because it is
+	 * uncertain who is a member until that change is committed.
 	 */
 	if (rep->raft.config.index > rep->raft.commit ||
 	    raftblk_config_is_joint(&rep->raft.config))
-		return c->kind == RAFTBLK_CHANGE_TUNE ? -EAGAIN : -EINPROGRESS;
+		return c->kind == RAFTBLK_CHANGE_TUNE || c->force ? -EAGAIN : -EINPROGRESS;
 	if (raftblk_config_find(&rep->raft.config, c->to) < 0)
 		return -ENOENT;
 	*config = rep->raft.config;
@@ -503,11 +507,12 @@ static bool is_for_leader(const struct raftblk_replica *rep, const struct raftbl
 /*
  * Was the member removed, although the entry of this REMOVE was cut from this log?  A later leader
  * may have kept the entry.  Without this check, the REMOVE would begin again, and fail because
- * there is no such member.  Other changes can be repeated without harm.
+ * there is no such member.  Other changes can be repeated without harm.  A forced REMOVE may have
+ * no entry at all, because a replacement has done its work.
  */
 static bool was_removed(const struct raftblk_replica *rep, const struct raftblk_change *c)
 {
-	return c->kind == RAFTBLK_CHANGE_REMOVE && c->index && !c->started &&
+	return c->kind == RAFTBLK_CHANGE_REMOVE && (c->index || c->force) && !c->started &&
 	       raft_has_left(&rep->raft, c->to);
 }
 

@@ -78,6 +78,8 @@ u32 raftblk_troubles_own(struct raftblk_replica *rep)
 		troubles |= RAFTBLK_TROUBLE_DISK_HANGS;
 	if (rep->raft.proof.index)
 		troubles |= RAFTBLK_TROUBLE_LOST_LOG;
+	if (rep->lost.list.nr)
+		troubles |= RAFTBLK_TROUBLE_LOST_BLOCKS;
 	if (rep->lost.list.nr == RAFTBLK_LOST_CHUNKS)
 		troubles |= RAFTBLK_TROUBLE_LOST_FULL;
 	if (has_passed(rep, rep->health.catchup.moved_at, CATCHUP_STALL_TIMES))

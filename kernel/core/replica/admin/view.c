@@ -20,6 +20,11 @@ static enum raftblk_copy_state member_state(const struct raftblk_replica *rep,
 	return raftblk_copy_state(&f);
 }
 
+static bool has_lost_blocks(const struct raftblk_replica *rep, u32 id)
+{
+	return raftblk_health_find(rep, id)->said & RAFTBLK_TROUBLE_LOST_BLOCKS;
+}
+
 /*
  * A client calls a copy with neither bit degraded, as members call a deaf one.  But 'balance'
  * replaces a shard's copy with neither bit, so there a deaf one is behind.
@@ -27,7 +32,7 @@ static enum raftblk_copy_state member_state(const struct raftblk_replica *rep,
 static void put_health(const struct raftblk_replica *rep, const struct raftblk_config *config,
 		       struct raftblk_disk_view *v)
 {
-	u32 i, good = 0, behind = 0;
+	u32 i, good = 0, behind = 0, lacking = 0;
 
 	for (i = 0; i < config->nr; i++) {
 		enum raftblk_copy_state state = member_state(rep, &config->member[i]);
@@ -37,10 +42,13 @@ static void put_health(const struct raftblk_replica *rep, const struct raftblk_c
 		else if (!raftblk_copy_is(state, RAFTBLK_IS_LOST) &&
 			 (state != RAFTBLK_COPY_DEAF || rep->super.shard))
 			behind |= 1U << i;
+		if (state != RAFTBLK_COPY_AWAY && has_lost_blocks(rep, config->member[i].id))
+			lacking |= 1U << i;
 	}
 	v->leader = cpu_to_le32(rep->raft.id);
 	v->good = cpu_to_le16(good);
 	v->behind = cpu_to_le16(behind);
+	v->lacking = cpu_to_le16(lacking);
 }
 
 void raftblk_replica_view(const struct raftblk_replica *rep, struct raftblk_disk_view *v)

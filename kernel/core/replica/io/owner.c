@@ -261,17 +261,22 @@ static bool stands_early(struct raftblk_replica *rep)
 	return !list_empty(&rep->ini.owner.opens) && may_lead_soon(rep) && open_pulls(rep);
 }
 
-/* Leader: which members are to replace one whose open device would end with it? */
-static u32 replacers_waiting(struct raftblk_replica *rep)
+/* Leader: note which replacements would end an open device, and which must lose no block. */
+static void note_replacements(struct raftblk_replica *rep, struct raft_device *device)
 {
 	const struct raftblk_config *c = &rep->raft.config;
-	u32 i, mask = 0;
+	u32 i;
 
-	for (i = 0; i < c->nr; i++)
-		if (c->member[i].replaces && !raftblk_right_outlives(rep, c->member[i].replaces) &&
-		    raftblk_replica_owner_holds(rep, c->member[i].replaces))
-			mask |= 1U << i;
-	return mask;
+	for (i = 0; i < c->nr; i++) {
+		u32 old = c->member[i].replaces;
+
+		if (!old)
+			continue;
+		if (!raftblk_right_outlives(rep, old) && raftblk_replica_owner_holds(rep, old))
+			device->waiting |= 1U << i;
+		if (raftblk_lost_guards(rep, old))
+			device->careful |= 1U << i;
+	}
 }
 
 static void tell_consensus(struct raftblk_replica *rep)
@@ -285,7 +290,7 @@ static void tell_consensus(struct raftblk_replica *rep)
 	};
 
 	if (rep->raft.role == RAFT_LEADER)
-		device.waiting = replacers_waiting(rep);
+		note_replacements(rep, &device);
 	if (raftblk_ini_in_pool(&rep->ini))
 		device.held_from = raftblk_leavers_pass_on(rep) ? rep->raft.config.index + 1 : 1;
 	if (rep->raft.lead.transfer_to && !raftblk_owner_blocks(rep))

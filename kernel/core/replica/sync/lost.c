@@ -13,6 +13,7 @@
 void raftblk_lost_init(struct raftblk_replica *rep)
 {
 	rep->lost.list = rep->ckpt.lost;
+	raft_set_lost_blocks(&rep->raft, rep->lost.list.nr);
 	raftblk_lost_retry(rep);
 }
 
@@ -21,6 +22,7 @@ static void lost_moved(struct raftblk_replica *rep)
 {
 	raftblk_ckpt_wish(rep, RAFTBLK_WISH_NEWS);
 	rep->lost.moved_at = rep->now;
+	raft_set_lost_blocks(&rep->raft, rep->lost.list.nr);
 }
 
 /* Add blocks to the list.  Return false if there is no room for the chunk. */
@@ -60,6 +62,19 @@ void raftblk_lost_applied(struct raftblk_replica *rep, const struct raftblk_entr
 			c->index = max(c->index, index);
 		raftblk_lost_forget(rep, c->chunk, whole);
 	}
+}
+
+u64 raftblk_replica_first_lost(const struct raftblk_replica *rep)
+{
+	const struct raftblk_lost *l = &rep->lost.list;
+	u64 sector, first = ~0ULL;
+	u32 i;
+
+	for (i = 0; i < l->nr; i++) {
+		raftblk_chunk_span(rep, l->at[i].chunk, l->at[i].blocks, &sector);
+		first = min(first, sector);
+	}
+	return first;
 }
 
 /* ---- reads ---- */
@@ -159,4 +174,37 @@ u32 raftblk_lost_tell(struct raftblk_replica *rep, u64 chunk, u64 gone)
 void raftblk_lost_retry(struct raftblk_replica *rep)
 {
 	rep->lost.hopes++;
+}
+
+/* ---- members that leave ---- */
+
+static bool is_forced_out(const struct raftblk_replica *rep, u32 id)
+{
+	const struct raftblk_change *c;
+
+	list_for_each_entry(c, &rep->change.waiting, link)
+		if (c->kind == RAFTBLK_CHANGE_REMOVE && c->to == id && c->force)
+			return true;
+	return false;
+}
+
+/*
+ * Leader: must member @id stay while it may have a block that the others lack?  Yes in a pool or a
+ * shard, because the tool frees a copy that has left.  A plain volume's member keeps its disk.
+ *
+ * A copy cannot send its blocks if its machine has left, or has begun a new copy in its place.
+ */
+bool raftblk_lost_guards(const struct raftblk_replica *rep, u32 id)
+{
+	const struct raftblk_config *c = &rep->raft.config;
+	int slot = raftblk_config_find(c, id);
+	u32 i;
+
+	if (!rep->ini.borrows || slot < 0 || is_forced_out(rep, id) ||
+	    raftblk_config_has_left(&rep->ini.roster.machines, c->member[slot].machine))
+		return false;
+	for (i = 0; i < c->nr; i++)
+		if (c->member[i].replaces == id && c->member[i].machine == c->member[slot].machine)
+			return false;
+	return true;
 }

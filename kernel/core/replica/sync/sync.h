@@ -64,6 +64,7 @@ void raftblk_lost_unwritable(struct raftblk_replica *rep, u64 chunk, u64 blocks)
 u64 raftblk_lost_still(const struct raftblk_replica *rep, u64 chunk, u64 blocks);
 u32 raftblk_lost_tell(struct raftblk_replica *rep, u64 chunk, u64 gone);
 void raftblk_lost_retry(struct raftblk_replica *rep);
+bool raftblk_lost_guards(const struct raftblk_replica *rep, u32 id);
 
 /* catchup.c */
 void raftblk_catchup_init(struct raftblk_replica *rep);
