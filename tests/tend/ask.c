@@ -35,7 +35,7 @@ static int change(struct volume *v, struct node *asker, struct raftblk_change *c
 			wrong("a leader of release 0.3 hangs up on this removal");
 		if (group_is_led(v) && reaches(asker, v->leader) && !has_member(v, c->to))
 			return -ENOENT;
-		return group_remove(v, asker, c->to, c->copies) ? 0 : -ETIMEDOUT;
+		return group_remove(v, asker, c);
 	case RAFTBLK_CHANGE_RESIZE:
 		return group_resize(v, asker, c->size * 512) ? 0 : -ETIMEDOUT;
 	case RAFTBLK_CHANGE_UPGRADE:

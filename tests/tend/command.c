@@ -67,6 +67,15 @@ void command_create(struct node *n, u32 name)
 	create(n, name, chance(400) ? 3 : rnd_range(1, min(machines, 5U)), NULL);
 }
 
+void command_create_on(struct node *n, u32 number, const struct node *on)
+{
+	char name[RAFTBLK_NAME_LEN];
+
+	sprintf(name, "name%u", number);
+	command(n, "create " POOL "/%s --copies 1 --size 1G --on %u", name, on->id);
+	mean(n, CREATE, name)->copies = 1;
+}
+
 void command_clone(struct node *n, struct snapshot *s, u32 name)
 {
 	create(n, name, chance(500) ? 3 : rnd_range(1, 4), s);
@@ -91,21 +100,41 @@ void command_detach(struct node *n, struct volume *v)
 	command(n, "detach " POOL "/%s", v->name);
 }
 
+static bool is_in_a_hurry(void)
+{
+	return w.loses_blocks && !w.calm && chance(200);
+}
+
 void command_copies(struct node *n, struct volume *v, u32 copies)
 {
+	bool force = is_in_a_hurry();
+
 	if (!is_free(n))
 		return;
-	command(n, "set " POOL "/%s copies=%u --yes", v->name, copies);
+	command(n, "set " POOL "/%s copies=%u --yes%s", v->name, copies, force ? " --force" : "");
 	mean(n, SET_COPIES, v->name)->copies = copies;
+	n->command.intent.force = force;
 }
 
 void command_move(struct node *n, struct volume *v, u32 from, u32 to)
 {
+	bool force = is_in_a_hurry();
+
 	if (!is_free(n) || from == to)
 		return;
-	command(n, "balance " POOL "/%s --from %u --to %u", v->name, from, to);
+	command(n, "balance " POOL "/%s --from %u --to %u%s", v->name, from, to,
+		force ? " --force" : "");
 	mean(n, MOVE, v->name)->from = from;
 	n->command.intent.to = to;
+	n->command.intent.force = force;
+}
+
+void command_force(struct node *n, struct volume *v)
+{
+	if (!is_free(n))
+		return;
+	command(n, "balance " POOL "/%s --force", v->name);
+	mean(n, OTHER, v->name)->force = true;
 }
 
 void command_balance(struct node *n)
@@ -155,6 +184,15 @@ void command_snapshot_delete(struct node *n, struct snapshot *s)
 		return;
 	command(n, "snapshot delete " POOL "/%s@%s", s->volume->name, s->name);
 	mean(n, DELETE_SNAPSHOT, s->volume->name)->snapshot = s;
+}
+
+void command_snapshot_give_up(struct node *n, struct snapshot *s, const struct node *on)
+{
+	if (!is_free(n))
+		return;
+	command(n, "snapshot delete " POOL "/%s@%s --on %u", s->volume->name, s->name, on->id);
+	mean(n, GIVE_UP_SNAPSHOT, s->volume->name)->snapshot = s;
+	n->command.intent.from = on->id;
 }
 
 void command_rollback(struct node *n, struct snapshot *s)

@@ -297,6 +297,8 @@ void faults_step(void)
 		faults[kind]();
 	if (!w.calm && w.faults & AT_REPLACEMENTS)
 		spoil_replacement();
+	if (!w.calm && w.loses_blocks)
+		blocks_fault_step();
 	ambush_step();
 }
 

@@ -82,6 +82,9 @@ static bool group_is_whole(const struct volume *v, const struct pool_volume *rec
 	for_each_member(m, &v->group)
 		if (m->seen != SEEN_GOOD || member_copy(v, m)->writes != v->writes)
 			return complain("v%u: the member on n%u does not work", v->nr, m->machine);
+	for_each_member(m, &v->group)
+		if (blocks_are_lost(member_copy(v, m)))
+			return complain("v%u: the copy of n%u lacks a block", v->nr, m->machine);
 	if (v->size != record->wanted_size || record->size != v->size)
 		return complain("v%u does not have its size", v->nr);
 	return true;
@@ -199,6 +202,8 @@ static void settle(bool tidies)
 			command(administrator(), "set " POOL " replace-after=%ums",
 				(u32)w.replace_after);
 		remove_unreadable();
+		if (w.loses_blocks)
+			blocks_tidy(administrator());
 		if (tidies)
 			tidy();
 		run_for(10 * SECOND);
@@ -211,6 +216,7 @@ void final(void)
 	w.calm = true;
 	for_each_node(n)
 		memset(n->ails_until, 0, sizeof(n->ails_until));
+	room_for_all();
 	faults_step();
 	/* Before the upgrade, a copy that is to leave waits for its machine's writer. */
 	for_each_node(n)
@@ -221,6 +227,18 @@ void final(void)
 	settle(true);
 	if (w.moves_copies && !w.old_release) {
 		placement_final(administrator());
+		settle(true);
+	}
+	if (w.loses_blocks && w.moves_copies && !w.old_release) {
+		blocks_final_move(administrator());
+		settle(true);
+		blocks_final_fewer(administrator());
+		settle(true);
+	}
+	if (w.crowded) {
+		room_final();
+		story_busy_machine();
+		story_accepted_snapshot();
 		settle(true);
 	}
 	for_each_volume(v)

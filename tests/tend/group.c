@@ -107,6 +107,7 @@ static void elect(struct volume *v)
 	trace("v%u: n%u leads", v->nr, n->id);
 	v->leader = n;
 	v->pause = (struct pause){ 0 };
+	v->verifier = NULL;
 	if (n->copy[v->nr].writes != v->writes)
 		wrong("v%u has lost completed writes", v->nr);
 }
@@ -217,10 +218,11 @@ void group_step(struct volume *v)
 		return;
 	for_each_member(m, &v->group)
 		m->seen = judge(v, m);
+	blocks_step(v);
 	replicate(v);
 	for_each_member(m, &v->group)
 		if (m->seen == SEEN_ARRIVING && w.now >= member_copy(v, m)->ready_at &&
-		    promote(v, m))
+		    !(m->replaces && blocks_keep(v, m->replaces)) && promote(v, m))
 			return;
 }
 
@@ -307,24 +309,41 @@ u32 group_join(struct volume *v, struct node *n, u32 replaces)
 	return mishap() ? 0 : v->next_id - 1;
 }
 
-bool group_remove(struct volume *v, struct node *asker, u32 id, u32 copies)
+/* A forced removal of a member that is being replaced lets that go on. */
+static int end_replacement(struct volume *v, u32 id)
 {
-	const struct sight_member *m = member_by_id(&v->group, id);
+	for_each_member(m, &v->group)
+		if (m->replaces == id && m->seen == SEEN_WAITING && !waits(v, m) && promote(v, m))
+			return 0;
+	return -ETIMEDOUT;
+}
+
+int group_remove(struct volume *v, struct node *asker, const struct raftblk_change *c)
+{
+	const struct sight_member *m = member_by_id(&v->group, c->to);
 	struct sight_group g = v->group;
 
-	if (!can_change(v, asker) || !m || group_replaces(&g, id))
-		return false;
+	if (!can_change(v, asker) || !m)
+		return -ETIMEDOUT;
+	if (blocks_keep(v, m->id) && !c->force) {
+		count.removals_kept++;
+		return -ENODATA;
+	}
+	if (blocks_keep(v, m->id))
+		blocks_check_forced(v, m);
+	if (group_replaces(&g, m->id))
+		return c->force ? end_replacement(v, m->id) : -EALREADY;
+	if (seen_votes(m->seen) && voters(&g) <= (c->copies ?: v->leader->copy[v->nr].copies))
+		return -ESTALE;
 	if (member_is_in_use(v, m))
-		return false;
-	member_delete(&g, id);
-	copies = copies ?: v->leader->copy[v->nr].copies;
-	if (seen_votes(m->seen) &&
-	    (voters(&v->group) <= copies || !has_majority(v, &g, v->leader)))
-		return false;
-	trace("v%u: member %u on n%u is removed", v->nr, id, m->machine);
+		return -ETXTBSY;
+	member_delete(&g, m->id);
+	if (seen_votes(m->seen) && !has_majority(v, &g, v->leader))
+		return -EHOSTDOWN;
+	trace("v%u: member %u on n%u is removed", v->nr, m->id, m->machine);
 	count.dropped++;
 	commit(v, &g);
-	return !mishap();
+	return mishap() ? -ETIMEDOUT : 0;
 }
 
 bool group_resize(struct volume *v, struct node *asker, u64 size)
@@ -404,7 +423,8 @@ void group_write(struct volume *v, struct node *n)
 	count.writes++;
 	v->writes = ++w.writes;
 	oracle_written(v);
-	v->used = min(v->used + (8 << 20), v->size);
+	if (!w.crowded)
+		v->used = min(v->used + (8 << 20), v->size);
 	v->leader->copy[v->nr].writes = v->writes;
 	v->index++;
 	replicate(v);

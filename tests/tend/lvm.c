@@ -54,6 +54,7 @@ void lv_lose_copy(struct node *n, const struct volume *v)
 {
 	trace("v%u: n%u loses its copy", v->nr, n->id);
 	module_forget(n, v);
+	room_pin(n, v);
 	n->copy[v->nr] = (struct replica){ 0 };
 }
 
@@ -169,15 +170,13 @@ REPLACE(u32, lv_threshold, const struct lv *thin_pool)
 static void add_thin_pool(struct lvm_listing *l, struct node *n)
 {
 	struct lv *thin = add(l, LV_THIN_POOL, THIN_PATH);
-	u64 used = 0;
 
 	for_each_replica(r, n) {
-		r->lv->data_percent = 100.0 * r->volume->used / r->lv->bytes;
-		used += r->lv->kind == LV_COPY ? r->volume->used : 0;
+		r->lv->data_percent = 100.0 * room_used_by(r) / r->lv->bytes;
 		l->lv[l->nr++] = *r->lv;
 	}
 	thin->bytes = n->thin_bytes;
-	thin->data_percent = 100 * used / n->thin_bytes;
+	thin->data_percent = min(100 * room_used(n) / n->thin_bytes, 100ULL);
 	thin->metadata_percent = 1;
 	if (ails(n, AIL_NEARLY_FULL) && fills_metadata(n))
 		thin->metadata_percent = 90;
@@ -246,6 +245,8 @@ static int begin_lvcreate(const struct lv *lv)
 		wrong("n%u makes %s a second time", n->id, lv->path);
 	if (begin())
 		return EXIT_ERROR;
+	if (w.lvcreate_ms)
+		process_sleep(w.lvcreate_ms);
 	if (!n->has_thin || n->thin_failed || ails(n, AIL_LVCREATE))
 		return refuse("the thin pool takes no new volume");
 	if (ails(n, AIL_NEARLY_FULL) && threshold(n) < 100)
@@ -261,7 +262,8 @@ REPLACE(int, lv_create, const struct lv *lv)
 
 	if (begin_lvcreate(lv))
 		return EXIT_ERROR;
-	*r = (struct replica){ .lv = lv_keep(lv), .volume = v };
+	room_check_new_copy(current->node, v);
+	*r = (struct replica){ .lv = lv_keep(lv), .volume = v, .filling = v->was_ready };
 	r->lv->active = !mishap();
 	return r->lv->active ? end() : killed();
 }
@@ -405,6 +407,8 @@ REPLACE(int, lv_remove, const struct lv *const *lvs)
 	if (mishap())
 		return killed();
 	count.drafts_freed += r->lv->kind == LV_DRAFT;
+	if (r->lv->kind == LV_COPY)
+		room_pin(current->node, r->volume);
 	*r = (struct replica){ 0 };
 	return end();
 }

@@ -46,6 +46,7 @@ void run_for(u64 ms)
 		for_each_volume(v)
 			group_step(v);
 		module_step();
+		room_step();
 	}
 }
 
@@ -71,6 +72,8 @@ static void forbid_system_calls(void)
 static ssize_t write_output(void *unused, const char *text, size_t bytes)
 {
 	current->named_undrain |= !!memmem(text, bytes, "--undrain", strlen("--undrain"));
+	if (memmem(text, bytes, " from ", strlen(" from ")) && *text >= '1' && *text <= '9')
+		current->planned++;
 	return tracing ? fwrite(text, 1, bytes, report) : bytes;
 }
 
@@ -86,6 +89,8 @@ static void run_seed(void)
 	w.now = SECOND;
 	w.takes_snapshots = seed % 2 == 0;
 	w.moves_copies = seed % 3 == 0;
+	w.loses_blocks = seed % 13 < 4;
+	w.crowded = seed % 17 < 4;
 	w.old_release = seed % 11 == 0 || seed % 7 == 0;
 	w.upgrade_at = seed % 7 == 0 ? rnd_range(60, 200) * SECOND : FOR_EVER;
 	faults_init();

@@ -80,7 +80,8 @@ static void add_root(struct nl_volume **list, const struct node *self)
 			add_node(root, self, n);
 }
 
-static void describe_leader(struct nl_volume *vol, const struct sight_group *g)
+static void describe_leader(struct nl_volume *vol, const struct volume *v,
+			    const struct sight_group *g)
 {
 	vol->role = RAFTBLK_ROLE_LEADER;
 	vol->quorum = true;
@@ -94,7 +95,9 @@ static void describe_leader(struct nl_volume *vol, const struct sight_group *g)
 			field_add(m, away);
 		else
 			field_add(m, lag);
-		if (seen->seen == SEEN_WAITING)
+		if (!m->has.away && blocks_are_lost(member_copy(v, seen)))
+			m->troubles = RAFTBLK_TROUBLE_LOST_BLOCKS;
+		else if (seen->seen == SEEN_WAITING)
 			field_set(list_find(vol->members, id, seen->replaces), writes, true);
 	}
 }
@@ -109,6 +112,7 @@ static void describe_copy(struct nl_volume *vol, struct volume *v, const struct 
 	vol->fault = copy->state == COPY_STOPPED ? -EIO : 0;
 	vol->removed = copy->state == COPY_LEFT;
 	vol->diskless = vol->fault || vol->removed;
+	vol->lost_blocks = blocks_are_lost(copy);
 	vol->log_size = v->log_bytes;
 	vol->extent_size = v->extent;
 	vol->electing = w.now - copy->led_at;
@@ -116,9 +120,11 @@ static void describe_copy(struct nl_volume *vol, struct volume *v, const struct 
 	vol->commit = v->index;
 	vol->config_index = v->index + (w.now <= v->changed_at + SECOND / 2);
 	if (v->leader == n && group_is_led(v)) {
-		describe_leader(vol, &v->group);
+		describe_leader(vol, v, &v->group);
+		vol->verify.running = v->verifier == n && v->verify_until;
+		vol->verify.has.ended = v->verifier == n && !v->verify_until;
 	} else if (copy->state == COPY_UP && w.now < copy->deposed_until) {
-		describe_leader(vol, &copy->view);
+		describe_leader(vol, v, &copy->view);
 	} else {
 		/* One voter stands for all others. */
 		add_member(vol, copy->member, own && seen_votes(own->seen))->machine = n->id;
@@ -354,6 +360,18 @@ REPLACE(int, nl_suspect, struct nl *nl, const struct group *group)
 	if (v)
 		module_stop(&current->node->copy[v->nr]);
 	return module_answer(nl, v ? 0 : -ENODEV);
+}
+
+REPLACE(int, nl_verify, struct nl *nl, const struct group *group, bool repair, u32 rewrite)
+{
+	struct volume *v = volume_at(minor_of(group));
+
+	if (!v || v->leader != current->node || mishap())
+		return module_answer(nl, -EREMOTE);
+	count.verifies++;
+	v->verifier = v->leader;
+	v->verify_until = w.now + rnd(chance(800) ? 5 * SECOND : 300 * SECOND);
+	return 0;
 }
 
 static int attach(const struct volume *v, u32 minor)

@@ -11,7 +11,7 @@ void nodes_init(void)
 		n->id = is_client(n) ? RAFTBLK_CLIENT_IDS + 1 : n->nr + 1;
 		n->port = n->nr + 1;
 		n->in_pool = n->nr < machines || is_client(n);
-		n->thin_bytes = rnd_range(200, 800) * GIB;
+		n->thin_bytes = w.crowded ? rnd_range(2, 4) * GIB : rnd_range(200, 800) * GIB;
 		n->large_sectors = w.moves_copies && chance(150);
 		n->tend.node = n;
 		n->command.node = n;

@@ -74,11 +74,18 @@ REPLACE(void, memory_watch, struct memory *m, const struct sight *s, const struc
 	if (!c)
 		return;
 	catalog_for_each(r, c, RECORD_VOLUME) {
-		u64 *fine_at = n->fine_at[volume_of(r->volume.uuid)->nr];
+		u32 nr = volume_of(r->volume.uuid)->nr;
 
-		volume_for_each_place(place, &r->volume)
-			if (is_fine(place->seen))
-				fine_at[place->machine - 1] = s->now;
+		volume_for_each_place(place, &r->volume) {
+			u32 i = place->machine - 1;
+
+			if (!is_fine(place->seen))
+				n->bad_at[nr][i] = s->now;
+			else if (n->fine_at[nr][i] <= n->bad_at[nr][i])
+				n->fine_at[nr][i] = s->now;
+			else if (s->now >= n->fine_at[nr][i] + catalog_replace_after(c))
+				n->recovered_at[nr][i] = s->now;
+		}
 	}
 }
 
@@ -86,7 +93,7 @@ REPLACE(void, memory_watch, struct memory *m, const struct sight *s, const struc
 static void check_given_up(const struct process *p, u32 volume, const struct place *place)
 {
 	const struct sight_machine *m = sight_machine(p->sight, place->machine);
-	u64 bad_ms = p->sight->now - p->node->fine_at[volume][place->machine - 1];
+	u64 bad_ms = p->sight->now - p->node->recovered_at[volume][place->machine - 1];
 
 	if (is_drained(&stored, place->machine))
 		return;
@@ -333,6 +340,8 @@ void oracle_free(const struct volume *v, const struct node *n)
 	/* An unusable copy never runs again, so the join stays a proof if its learner is dropped. */
 	if (!v->deleted && m && !n->copy[v->nr].outlived)
 		wrong("n%u frees its copy of v%u, which is a member", n->id, v->nr);
+	if (!v->deleted && m)
+		blocks_check_renewed(v, n);
 	count.freed++;
 	count.renewed += !v->deleted && m;
 	count.freed_unasked += !v->deleted && !m && n->copy[v->nr].spoilt;

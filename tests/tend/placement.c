@@ -147,13 +147,34 @@ void placement_member_leaves(const struct volume *v, const struct sight_member *
 
 /* ---- in a pool that is well ---- */
 
-/* Return the exit code of the command on @n. */
-static int await_command(const struct node *n)
+int await_command(const struct node *n)
 {
 	for (u64 until = w.now + COMMAND_MS; n->command.pid; run_for(SECOND))
 		if (w.now > until)
 			wrong("'%s' never ends", n->command.line);
 	return n->command.code;
+}
+
+static int dry_run(struct node *admin, const char *words)
+{
+	count.dry_runs++;
+	command(admin, "balance " POOL "%s --dry-run", words);
+	return await_command(admin);
+}
+
+int placement_move(struct node *admin, struct volume *v, u32 from, u32 to)
+{
+	char words[2 * RAFTBLK_NAME_LEN];
+	int foreseen;
+
+	if (from == to)
+		return EXIT_USAGE;
+	sprintf(words, "/%s --from %u --to %u", v->name, from, to);
+	foreseen = dry_run(admin, words);
+	command_move(admin, v, from, to);
+	if (await_command(admin) != foreseen)
+		wrong("'%s' does not end as its dry run has said", admin->command.line);
+	return foreseen;
 }
 
 /* A success means that the group has just the members that were asked for. */
@@ -212,12 +233,17 @@ void placement_final(struct node *admin)
 			check_stalled(admin, v);
 		command_copies(admin, v, rnd_range(1, 5));
 		check_done(admin, v);
-		command_move(admin, v, v->group.member[0].machine, to->id);
+		placement_move(admin, v, v->group.member[0].machine, to->id);
 		check_done(admin, v);
 	}
 	for (u32 run = 1; run <= 2; run++) {
+		u32 planned = dry_run(admin, "") ? ~0U : admin->command.planned;
+
 		command_balance(admin);
 		if (await_command(admin) || (run == 2 && admin->command.orders))
 			wrong("run %u of 'balance' fails, or moves copies again", run);
+		if (admin->command.orders != planned)
+			wrong("'balance' moves %u copies, but its dry run has named %u",
+			      admin->command.orders, planned);
 	}
 }

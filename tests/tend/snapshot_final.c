@@ -48,7 +48,7 @@ static bool snapshot_is_right(const struct snapshot *s, bool tidied)
 		const struct taker *t = record ? snapshot_taker(record, n->id) : NULL;
 		bool has = n->image[s->nr].lv;
 		/* A suspect one stays, but does not count. */
-		enum take take = has && n->image[s->nr].lv->suspicion ? TAKE_READY : TAKE_HAS;
+		enum take take = has && n->image[s->nr].lv->suspicion ? TAKE_ASKED : TAKE_HAS;
 
 		if (n->runs ? has != !!t || (t && (s->deleted || t->take != take)) :
 			      t && !n->in_pool)

@@ -155,6 +155,23 @@ static struct snapshot *note_new(struct process *p, const struct pool_snapshot *
 	return s;
 }
 
+/* @p tells machines to free a snapshot that has counted there. */
+static void check_given_up(const struct process *p, const struct snapshot *s,
+			   const struct pool_snapshot *record)
+{
+	snapshot_for_each_taker(t, record) {
+		struct replica *image = &node_of(t->machine)->image[s->nr];
+
+		if (t->take != TAKE_FAILED || !image->counts)
+			continue;
+		if (p->intent.kind != GIVE_UP_SNAPSHOT || !is_named_by(s, p) ||
+		    p->intent.from != t->machine || !count_holders(s))
+			wrong("n%u is to give up s%u, unasked or as the last one", t->machine, s->nr);
+		count.images_given_up++;
+		image->counts = false;
+	}
+}
+
 static void check_snapshot(const struct process *p, const struct pool_snapshot *record)
 {
 	struct snapshot *s = snapshot_of(record->uuid) ?: note_new(current, record);
@@ -166,6 +183,7 @@ static void check_snapshot(const struct process *p, const struct pool_snapshot *
 	if (s->deleted || (s->good && record->state != SNAPSHOT_GOOD))
 		wrong("the record of s%u goes back", s->nr);
 	check_holders(s, record);
+	check_given_up(p, s, record);
 	if (record->state != SNAPSHOT_GOOD || s->good)
 		return;
 	if (!count_holders(s))

@@ -184,6 +184,8 @@ void snapshot_users_step(void)
 		command_attach(any_node(), s ? s->volume : ready_volume(0));
 	if (s && chance(5))
 		command_snapshot_delete(any_machine(), s);
+	if (s && w.crowded && chance(10))
+		command_snapshot_give_up(any_machine(), s, any_machine());
 	if (s && chance(8))
 		command_clone(any_machine(), s, rnd(2 * CREATES));
 	if (s && chance(w.faults & ROLLS_OFTEN ? 40 : 10))

@@ -29,6 +29,7 @@ const struct sight_member *snapshot_voter_on(const struct snapshot *s, u32 machi
 /* @series: 0, or a number for its name.  @keep: 0 unless they are of a series */
 void command_snapshot(struct node *n, struct volume **v, u32 nr, u32 series, u32 keep);
 void command_snapshot_delete(struct node *n, struct snapshot *s);
+void command_snapshot_give_up(struct node *n, struct snapshot *s, const struct node *on);
 void command_clone(struct node *n, struct snapshot *s, u32 name);
 void command_rollback(struct node *n, struct snapshot *s);
 

@@ -39,7 +39,8 @@ static enum raftblk_cause ask_judge(finding_fn *found)
 static bool is_healthy(const struct node *n)
 {
 	return reaches(admin, n) && !n->thin_failed && !ails(n, AIL_DISK) && !ails(n, AIL_FULL) &&
-	       !ails(n, AIL_NEARLY_FULL) && !ails(n, AIL_LVM_SILENT);
+	       !ails(n, AIL_NEARLY_FULL) && !ails(n, AIL_LVM_SILENT) &&
+	       room_used(n) < n->thin_bytes / 100 * 81;
 }
 
 static u32 good_copies(const struct volume *v)
@@ -58,7 +59,7 @@ static bool has_machines(const struct pool_volume *record)
 
 	volume_for_each_place(p, record)
 		nr += p->wanted && is_healthy(node_of(p->machine)) &&
-		      !is_drained(&stored, p->machine);
+		      !is_drained(&stored, p->machine) && !(w.crowded && p->seen != SEEN_GOOD);
 	return nr >= record->copies;
 }
 
@@ -69,6 +70,9 @@ static bool volume_is_true(const struct pool_volume *record)
 
 	if (f.cause == RAFTBLK_CAUSE_NONE && good_copies(v) < v->copies)
 		return complain("v%u is ok, but lacks a copy", v->nr);
+	for_each_member(m, &v->group)
+		if (f.cause == RAFTBLK_CAUSE_NONE && blocks_are_lost(member_copy(v, m)))
+			return complain("v%u is ok, but n%u has lost a block", v->nr, m->machine);
 	if ((raftblk_cause_grade(f.cause) == RAFTBLK_GRADE_STOPPED) == !!v->leader)
 		return complain("v%u has %s leader", v->nr, v->leader ? "a" : "no");
 	if (v->leader && f.good != good_copies(v))
@@ -101,6 +105,20 @@ static void ignore(const struct finding *f, void *unused)
 {
 }
 
+static bool all_agree(void)
+{
+	enum raftblk_cause own = ask_judge(ignore), other = own;
+	struct node *home = admin;
+
+	for_each_machine(n) {
+		admin = n;
+		if (n->in_pool && n->has_root && other == own)
+			other = ask_judge(ignore);
+	}
+	admin = home;
+	return other == own || complain("the machines come to different verdicts");
+}
+
 static bool verdict_is_true(void)
 {
 	if (ask_judge(ignore) == RAFTBLK_CAUSE_NONE && !pool_is_well())
@@ -111,7 +129,7 @@ static bool verdict_is_true(void)
 	catalog_for_each(r, &catalog, RECORD_VOLUME)
 		if (r->volume.state == VOLUME_READY && !volume_is_true(&r->volume))
 			return false;
-	return true;
+	return all_agree();
 }
 
 /* ---- the advice ---- */
@@ -164,6 +182,23 @@ static void follow_on(struct node *n, enum pool_advice advice, const struct volu
 		close_stopped(n);
 }
 
+static void follow_on_room(const struct finding *f, const struct clause *c)
+{
+	struct node *n = node_of(f->machine ?: 1);
+
+	if (c->advice == ADVICE_EXTEND_DATA)
+		n->thin_bytes += c->amount << 20;
+	/* "or make room on one" */
+	if (c->advice == ADVICE_ADD_MACHINE)
+		any_machine()->thin_bytes += GIB;
+	if (c->advice != ADVICE_GIVE_UP_SNAPSHOTS)
+		return;
+	count.room_advised++;
+	for_each_snapshot(s)
+		if (!s->deleted && !strcmp(s->volume->name, f->name) && n->image[s->nr].lv)
+			command_snapshot_give_up(admin, s, n);
+}
+
 static bool add_machine(void)
 {
 	for_each_machine(n) {
@@ -189,7 +224,7 @@ static void give_up(const struct finding *f)
 
 static void follow(const struct finding *f, void *unused)
 {
-	const struct volume *v = f->volume ? volume_of(f->volume->uuid) : NULL;
+	struct volume *v = f->volume ? volume_of(f->volume->uuid) : NULL;
 
 	trace("%s: %s. Next: %s", f->name ?: POOL, report_words(f).why, report_words(f).next);
 	for_each_clause(c, &f->advice) {
@@ -198,7 +233,13 @@ static void follow(const struct finding *f, void *unused)
 			continue;
 		for (u32 i = 0; i < c->on.nr; i++)
 			follow_on(node_of(c->on.id[i]), c->advice, v);
-		if (c->advice == ADVICE_RECONNECT || c->advice == ADVICE_CHECK_NETWORK)
+		if (w.crowded)
+			follow_on_room(f, c);
+		if (c->advice == ADVICE_WRITE_BLOCKS && chance(200))
+			blocks_rewrite(v);
+		else if (c->advice == ADVICE_GIVE_UP_BLOCKS)
+			command_force(admin, v);
+		else if (c->advice == ADVICE_RECONNECT || c->advice == ADVICE_CHECK_NETWORK)
 			net_heal();
 		else if (c->advice == ADVICE_AWAIT_CATALOG || c->advice == ADVICE_RESCUE_CATALOG)
 			root_rescue();
@@ -245,6 +286,10 @@ void verdict_check(void)
 		for (enum ailment a = 0; a < AILMENTS; a++)
 			n->ails_until[a] = ails(n, a) && LASTING >> a & 1 ? FOR_EVER : 0;
 	follow_until_well();
+	if (w.old_release) {
+		story_other_writer(admin);
+		follow_until_well();
+	}
 	/* By chance, a full thin pool is seldom the only fault. */
 	if (chance(300)) {
 		any_machine()->ails_until[chance(500) ? AIL_FULL : AIL_NEARLY_FULL] = FOR_EVER;

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <ucontext.h>
 
+#include "../../kernel/core/msg/change.h"
 #include "../../userspace/lib/error.h"
 #include "../../userspace/lvm/lv.h"
 #include "../../userspace/module/nl.h"
@@ -59,6 +60,9 @@
  * @old: it is from an older image of its machine's disk, and was the only voter then
  * @brought_back: it had been freed, and an older image has it
  * @unstarted: it was made from a snapshot, and has never run
+ * @filled, @lacks_block, @unreadable_until, @noticed_at: see blocks.c
+ * @filling, @used: it is being filled from the others, and has taken so many bytes
+ * @pinned: of a snapshot: the bytes that it has kept of a copy that is gone
  * @index, @writes: the last entry of the group and the last completed write that it has
  * @ready_at: when it will have caught up; 0 while no leader reaches it
  * @led_at: when it last had a leader
@@ -78,6 +82,13 @@ struct replica {
 	bool old;
 	bool brought_back;
 	bool unstarted;
+	bool filled;
+	bool lacks_block;
+	u64 unreadable_until;
+	u64 noticed_at;
+	bool filling;
+	u64 used;
+	u64 pinned;
 	enum copy_state state;
 	u32 minor;
 	u32 member;
@@ -162,6 +173,7 @@ struct snapshot {
  * @upgraded: it has RAFTBLK_FEATURE_DEVICES
  * @shared: another machine has asked to join
  * @writes: its last write.  Writes are numbered through all volumes, so this names its content
+ * @verifier, @verify_until: the leader that has begun the last comparison, and when that ends
  * @fenced_at: for each node, the entry that has fenced it, or 0
  * @from, @replaces, @before: what the command for a clone or a rollback has meant
  * @founders, @made, @begun: a bit for each founder of a clone; if it has had its copy; if that ran
@@ -193,6 +205,8 @@ struct volume {
 	u64 index;
 	u64 size;
 	u64 changed_at;
+	struct node *verifier;
+	u64 verify_until;
 	struct pause pause;
 
 	struct snapshot *from;
@@ -205,14 +219,15 @@ struct volume {
 };
 
 enum verb_kind {
-	OTHER, CREATE, DELETE, DELETE_BY_FORCE, TAKE, DELETE_SNAPSHOT, ROLL_BACK, SET_COPIES, MOVE,
-	BALANCE,
+	OTHER, CREATE, DELETE, DELETE_BY_FORCE, TAKE, DELETE_SNAPSHOT, GIVE_UP_SNAPSHOT, ROLL_BACK,
+	SET_COPIES, MOVE, BALANCE,
 };
 
 /**
  * struct intent - what the user means by a command.  The oracle allows it nothing else
  * @name, @copies: of the volume
  * @from, @to: the machines that are to lose and to get a copy, or 0
+ * @force: lost blocks may be given up
  * @snapshot: the one that the command names
  * @together: the volumes that get a snapshot
  */
@@ -223,6 +238,7 @@ struct intent {
 	u32 keep;
 	u32 from;
 	u32 to;
+	bool force;
 	struct snapshot *snapshot;
 	struct volume *together[TOGETHER];
 };
@@ -238,6 +254,7 @@ struct intent {
  * @unsure: its last write to the catalog has failed, but was stored
  * @code: its exit code, once it has ended
  * @orders: how often it has changed where copies should be
+ * @planned: how many moves it has announced
  * @ended: a bit for each minor number that it has taken down since it listed them
  * @saw_upgraded: a bit for each volume that it has listed as upgraded
  * @taken, @gave_up: the last snapshot that it has asked for; it has deleted that again
@@ -258,6 +275,7 @@ struct process {
 	bool unsure;
 	int code;
 	u32 orders;
+	u32 planned;
 	u64 ended;
 	u32 saw_upgraded;
 	struct snapshot *taken;
@@ -287,9 +305,12 @@ enum ailment {
  * @lost_at: when it last reached each node
  * @set_back: its disk is an older image, and its tend has not acted on that
  * @thin_failed, @thin_repaired: its thin pool; the old metadata of the repair has no tag yet
+ * @foreign_bytes: what others have written into its thin pool
  * @started: 'raftblk up' has run since the boot
  * @lock, @lock_text: the holder of the file lock, and what the file says
- * @storm_at, @fine_at: when its tend last saw a storm, and last read that a place was fine
+ * @storm_at, @bad_at: when its tend last saw a storm, and last read that a place was not fine
+ * @fine_at, @recovered_at: when it first read that the place was fine again, and when it last read
+ *	that this had lasted for replace-after
  */
 struct node {
 	u32 nr;
@@ -313,6 +334,7 @@ struct node {
 	bool thin_repaired;
 	bool set_back;
 	u64 thin_bytes;
+	u64 foreign_bytes;
 	struct replica copy[VOLUMES];
 	struct replica draft[VOLUMES];
 	struct replica image[SNAPSHOTS];
@@ -323,6 +345,8 @@ struct node {
 	struct process command;
 	u64 storm_at;
 	u64 fine_at[VOLUMES][MACHINES];
+	u64 recovered_at[VOLUMES][MACHINES];
+	u64 bad_at[VOLUMES][MACHINES];
 };
 
 /**
@@ -330,10 +354,13 @@ struct node {
  * @calm: the faults have ended
  * @takes_snapshots: its users do, and make clones and rollbacks
  * @moves_copies: its users do, change their number, and say where they should be
+ * @loses_blocks: its disks cannot read a block for a while
+ * @crowded, @grown_at: its thin pools are small; when a volume last took more of them
  * @old_release: the root has only the features of release 0.3
  * @upgrade_at: when that ends
  * @faults: a bit for each kind that this seed has
  * @stalls, @kills, @errors: how often a step is late, is the last one, or fails; in permille
+ * @lvcreate_ms: how much longer each new logical volume takes
  * @heal_at: when the network is whole again
  * @holder: who has the root's exclusive right
  */
@@ -342,6 +369,9 @@ struct world {
 	bool calm;
 	bool takes_snapshots;
 	bool moves_copies;
+	bool loses_blocks;
+	bool crowded;
+	u64 grown_at;
 	bool old_release;
 	u64 upgrade_at;
 	u32 faults;
@@ -349,6 +379,7 @@ struct world {
 	u32 kills;
 	u32 errors;
 	u64 replace_after;
+	u64 lvcreate_ms;
 	u64 heal_at;
 	struct node node[NODES];
 	u32 nr_volumes;
@@ -436,7 +467,10 @@ static inline bool mishap(void)
 	X(snapshots) X(taken_together) X(waited_for_turn) X(attempts_again) X(pauses_run_out) \
 	X(images_rejected) X(abandoned) X(pruned) X(images_freed) X(drafts_freed) X(drafts_kept) \
 	X(founders) X(clones) X(rollbacks) X(rollbacks_of_unready) X(rollbacks_in_a_row) \
-	X(rollbacks_stale) X(fences_lifted) X(followed) X(followed_past_one)
+	X(rollbacks_stale) X(fences_lifted) X(followed) X(followed_past_one) \
+	X(blocks_missed) X(blocks_returned) X(moves_kept) X(removals_kept) X(blocks_given_up) \
+	X(copies_pinned) X(rebuilds_stopped) X(room_advised) X(images_given_up) X(dry_runs) \
+	X(verifies) X(blocks_found) X(busy_creates) X(images_accepted)
 
 #define AS_FIELD(name) u64 name;
 extern struct counters { COUNTERS(AS_FIELD) } count;
@@ -514,7 +548,8 @@ bool group_can_ask(struct volume *v, const struct node *asker);
 u32 group_list(struct volume *v, struct node *asker, struct sight_group *g);
 /* Return the new member's id, or 0. */
 u32 group_join(struct volume *v, struct node *n, u32 replaces);
-bool group_remove(struct volume *v, struct node *asker, u32 id, u32 copies);
+/* Return 0 or -errno. */
+int group_remove(struct volume *v, struct node *asker, const struct raftblk_change *c);
 bool group_resize(struct volume *v, struct node *asker, u64 size);
 /* Return 0 or -errno.  @who gets a member that does not answer. */
 int group_upgrade(struct volume *v, struct node *asker, u32 *who);
@@ -523,16 +558,50 @@ int group_fence(struct volume *v, struct node *asker, struct node *user, bool if
 int group_unfence(struct volume *v, struct node *asker, struct node *user, u64 *at);
 void group_write(struct volume *v, struct node *n);
 
+/* blocks.c */
+
+/* Does the module list a lost block for this copy?  @copy may be NULL. */
+bool blocks_are_lost(const struct replica *copy);
+/* Does the leader keep member @id, because the others have lost a block? */
+bool blocks_keep(const struct volume *v, u32 id);
+void blocks_step(struct volume *v);
+void blocks_rewrite(struct volume *v);
+void blocks_fault_step(void);
+void blocks_check_forced(const struct volume *v, const struct sight_member *m);
+void blocks_check_renewed(const struct volume *v, const struct node *n);
+void blocks_tidy(struct node *admin);
+void blocks_final_move(struct node *admin);
+void blocks_final_fewer(struct node *admin);
+
+/* room.c */
+
+u64 room_used_by(const struct replica *copy);
+u64 room_used(const struct node *n);
+void room_step(void);
+/* This copy is about to go, but the snapshots on @n keep its blocks. */
+void room_pin(struct node *n, const struct volume *v);
+void room_check_new_copy(const struct node *n, const struct volume *v);
+void room_for_all(void);
+void room_final(void);
+
+/* stories.c */
+struct volume *story_volume(void);
+void story_busy_machine(void);
+void story_accepted_snapshot(void);
+void story_other_writer(struct node *admin);
+
 /* command.c.  They do nothing if @n cannot begin a command now. */
 /* Type 'raftblk' and these words. */
 void command(struct node *n, const char *format, ...) __attribute__((format(printf, 2, 3)));
 void command_create(struct node *n, u32 name);
+void command_create_on(struct node *n, u32 name, const struct node *on);
 void command_attach(struct node *n, struct volume *v);
 void command_detach(struct node *n, struct volume *v);
 void command_delete(struct node *n, struct volume *v, bool force);
 void command_copies(struct node *n, struct volume *v, u32 copies);
 void command_move(struct node *n, struct volume *v, u32 from, u32 to);
 void command_balance(struct node *n);
+void command_force(struct node *n, struct volume *v);
 void command_drain(struct node *n, struct node *target, bool drained);
 void command_remove(struct node *n, struct node *target);
 
@@ -572,6 +641,10 @@ void placement_users_step(void);
 void placement_stored(struct volume *v, const struct pool_volume *old,
 		      const struct pool_volume *new);
 void placement_member_leaves(const struct volume *v, const struct sight_member *m);
+/* Return the exit code of the command on @n. */
+int await_command(const struct node *n);
+/* Run a move with --dry-run, and then without.  Both have to end alike. */
+int placement_move(struct node *admin, struct volume *v, u32 from, u32 to);
 void placement_final(struct node *admin);
 
 /* final.c */

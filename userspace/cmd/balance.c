@@ -14,6 +14,11 @@ static bool moves_one(const struct args *a)
 	return a->opt[OPT_FROM] || a->opt[OPT_TO];
 }
 
+static bool may_name_volume(const struct args *a)
+{
+	return moves_one(a) || a->opt[OPT_FORCE];
+}
+
 static int refuse_move(void)
 {
 	return fail(EXIT_USAGE, "to move one copy, name a volume of a pool and both machines, as in 'raftblk "
@@ -27,15 +32,19 @@ static int move_one(struct target *t, const struct args *a)
 	u32 from = 0, to = 0;
 	int ret;
 
-	if (!a->opt[OPT_FROM] || !a->opt[OPT_TO] || a->opt[OPT_DRAIN] || a->opt[OPT_UNDRAIN])
+	if (!may_name_volume(a) || !a->opt[OPT_FROM] != !a->opt[OPT_TO] || a->opt[OPT_DRAIN] ||
+	    a->opt[OPT_UNDRAIN])
 		return refuse_move();
-	ret = target_open_pool(t) ?: pool_check_member(p) ?:
-	      pool_find_machine(p, a->opt[OPT_FROM], &from) ?:
+	ret = target_open_pool(t) ?: pool_check_member(p);
+	if (!moves_one(a))
+		return ret ?: pool_find_volume(p, t->name, &v) ?:
+		       pooled_give_up_blocks(p, &v, a->opt[OPT_DRY_RUN]);
+	ret = ret ?: pool_find_machine(p, a->opt[OPT_FROM], &from) ?:
 	      pool_find_machine(p, a->opt[OPT_TO], &to);
 	if (!ret && from == to)
 		return fail(EXIT_USAGE, "--from and --to name the same machine");
 	return ret ?: pool_find_volume(p, t->name, &v) ?:
-	       pooled_move(p, &v, from, to, a->opt[OPT_DRY_RUN]);
+	       pooled_move(p, &v, from, to, a->opt[OPT_FORCE], a->opt[OPT_DRY_RUN]);
 }
 
 static int balance_pool(struct target *t, const struct args *a)
@@ -48,6 +57,9 @@ static int balance_pool(struct target *t, const struct args *a)
 
 	if (moves_one(a))
 		return refuse_move();
+	if (a->opt[OPT_FORCE])
+		return fail(EXIT_USAGE, "--force gives up lost blocks, so name their volume, as in '%s/NAME'",
+			    t->typed);
 	if (node && ((drained && a->opt[OPT_UNDRAIN]) || a->opt[OPT_DRY_RUN]))
 		return fail(EXIT_USAGE, "in a pool, give only --drain NODE, or only --undrain NODE");
 	ret = target_open_pool(t) ?: pool_check_member(p);
@@ -77,8 +89,9 @@ static int balance_volume(struct target *t, const struct args *a)
 	      node_find(t->vol, NODE_MEMBER, a->opt[OPT_DRAIN], &drain);
 	if (ret)
 		return ret;
-	ret = site_open(&site, t->nl, t->vol, !dry) ?:
-	      (dry ? balance_show : balance_run)(&site, drain);
+	ret = site_open(&site, t->nl, t->vol, !dry);
+	site.lost_blocks = a->opt[OPT_FORCE] ? GIVE_UP_BLOCKS : KEEP_BLOCKS;
+	ret = ret ?: (dry ? balance_show : balance_run)(&site, drain);
 	site_close(&site);
 	return ret;
 }
@@ -88,6 +101,7 @@ static const struct opt balance_opts[] = {
 	{ OPT_UNDRAIN, "undrain", "NODE", "in a pool: let this machine get copies again", FOR_ALL },
 	{ OPT_FROM, "from", "NODE", "with POOL/NAME: move the copy that this machine has", FOR_ALL },
 	{ OPT_TO, "to", "NODE", "with --from: the machine that gets it", FOR_ALL },
+	{ OPT_FORCE, "force", NULL, "give up blocks that only an old copy may have", FOR_ALL },
 	{ OPT_DRY_RUN, "dry-run", NULL, "print what each machine would do, and do nothing", FOR_ALL },
 	OPT_END
 };
@@ -98,7 +112,7 @@ const struct verb balance_verb = {
 	.opts = balance_opts, .unnamed = args_first_missing, .pools = POOLS_ROOT_ONLY,
 	.on = { [TARGET_OTHER] = balance_volume, [TARGET_POOL] = balance_pool,
 		[TARGET_POOLED] = move_one },
-	.needs_up = true, .by_catalog = moves_one,
+	.needs_up = true, .by_catalog = may_name_volume,
 	.for_pooled = "To move one copy of the volume, add --from NODE --to NODE",
 	.help =
 	"Run it on any machine, while the volume is in use. With shards, this machine does the\n"
@@ -124,6 +138,10 @@ const struct verb balance_verb = {
 	"\n"
 	"In a pool, --drain moves all copies of a machine to others, and it gets no new ones.\n"
 	"Run it once, on any machine with disks. If you interrupt it, the copies still move.\n"
+	"\n"
+	"An old copy stays while it may have blocks that all others have lost. It goes when\n"
+	"it has sent them, or when they are written again. With --force it goes at once, and\n"
+	"reads of those blocks fail.\n"
 	"\n"
 	"Example: raftblk balance vol0 --drain n4",
 };

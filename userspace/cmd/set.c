@@ -131,7 +131,7 @@ static int set_copies(struct target *t, const struct args *a)
 		return fail(REFUSED(UNSUPPORTED), "copies is for a volume in a pool; name one as POOL/NAME");
 	return target_open_pool(t) ?: pool_check_member(t->pool) ?:
 	       pool_find_volume(t->pool, t->name, &v) ?:
-	       pooled_set_copies(t->pool, &v, copies, confirm);
+	       pooled_set_copies(t->pool, &v, copies, a->opt[OPT_FORCE], confirm);
 }
 
 /* Only a copy can store settings, so that becomes the target.  The device must not wait for it. */
@@ -224,6 +224,7 @@ static int run_set(struct target *t, const struct args *a)
 
 static const struct opt set_opts[] = {
 	{ OPT_YES, "yes", NULL, "with fewer copies: do not ask for confirmation", FOR_ALL },
+	{ OPT_FORCE, "force", NULL, "with fewer copies: give up blocks that only an old copy may have", FOR_ALL },
 	OPT_END
 };
 

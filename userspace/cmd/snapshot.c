@@ -113,6 +113,30 @@ static int list_in(const struct target *t, const struct args *a)
 
 /* ---- delete ---- */
 
+static int delete_on(struct pool *p, const struct args *a, const struct pool_snapshot *snap)
+{
+	u32 machine = 0;
+	int ret = pool_find_machine(p, a->opt[OPT_ON], &machine) ?:
+		  snapshots_give_up(p, snap, a->nr_pos - 1, machine);
+
+	for (int i = 1; !ret && i < a->nr_pos; i++)
+		printf("snapshot '%s' is deleted on %s, and stays on the other machines\n", a->pos[i],
+		       pool_host(p, machine));
+	return ret;
+}
+
+static int delete_everywhere(struct pool *p, const struct args *a, struct pool_snapshot *snap)
+{
+	int ret = EXIT_OK;
+
+	for (int i = 1; !ret && i < a->nr_pos; i++) {
+		ret = snapshot_delete(p, &snap[i - 1]);
+		if (!ret)
+			printf("snapshot '%s' is deleted\n", a->pos[i]);
+	}
+	return ret;
+}
+
 /* A mistake in the last name must not come to light when the first snapshot is gone. */
 static int delete_in(const struct target *t, const struct args *a)
 {
@@ -123,11 +147,7 @@ static int delete_in(const struct target *t, const struct args *a)
 	for (int i = 1; !ret && i < a->nr_pos; i++)
 		ret = parse_snapshot_in(p, a->pos[i], &snap[i - 1]) ?:
 		      snapshot_find_any(p, &snap[i - 1]);
-	for (int i = 1; !ret && i < a->nr_pos; i++) {
-		ret = snapshot_delete(p, &snap[i - 1]);
-		if (!ret)
-			printf("snapshot '%s' is deleted\n", a->pos[i]);
-	}
+	ret = ret ?: a->opt[OPT_ON] ? delete_on(p, a, snap) : delete_everywhere(p, a, snap);
 	if (!ret)
 		snapshots_await_freed(p);
 	return ret;
@@ -189,7 +209,7 @@ static const struct action {
 } actions[] = {
 	{ "create", "POOL/NAME@SNAP... [--keep N]", MOMENT_VOLUMES, create_in },
 	{ "list", "POOL[/NAME] [--json]", 1, list_in },
-	{ "delete", "POOL/NAME@SNAP...", MOMENT_VOLUMES, delete_in },
+	{ "delete", "POOL/NAME@SNAP... [--on NODE]", MOMENT_VOLUMES, delete_in },
 	{ "rollback", "POOL/NAME@SNAP [--force]", 1, rollback_in },
 };
 
@@ -203,6 +223,7 @@ static int run_snapshot(struct target *t, const struct args *a)
 		return fail(EXIT_USAGE, "unknown action '%s'; try create, list, delete or rollback", a->pos[0]);
 	if (a->nr_pos < 2 || a->nr_pos > 1 + action->most ||
 	    (a->opt[OPT_KEEP] && action->run != create_in) ||
+	    (a->opt[OPT_ON] && action->run != delete_in) ||
 	    (a->opt[OPT_FORCE] && action->run != rollback_in))
 		return fail(EXIT_USAGE, "usage: raftblk snapshot %s %s", action->name, action->args);
 	if (a->opt[OPT_KEEP] && !parse_keep(a))
@@ -217,6 +238,7 @@ static int run_snapshot(struct target *t, const struct args *a)
 
 static const struct opt snapshot_opts[] = {
 	{ OPT_KEEP, "keep", "N", "add the time to the name, and keep only the newest N of that name", FOR_ALL },
+	{ OPT_ON, "on", "NODE", "delete only on this machine, to make room there", FOR_ALL },
 	{ OPT_FORCE, "force", NULL, "roll back even if the volume has fewer copies afterwards", FOR_ALL },
 	OPT_DEF_JSON,
 	OPT_END

@@ -50,6 +50,17 @@ int pool_refuse_unheard(const struct pool *p, const struct pool_volume *v, u32 u
 
 /* Print the last error of @machine, or ask whether tend runs there. */
 void pool_tell_trouble(const struct pool *p, u32 machine);
+/* The same after a short wait: only if the machine is away, or has reported an error. */
+void pool_tell_known_trouble(const struct pool *p, u32 machine);
+
+/* "the copy on n2 has lost 3 blocks of 4 KiB, from byte 8192 on".  It has to have lost some. */
+#define LOST_TEXT_LEN	(POOL_HOST + 128)
+#define LOST_TEXT(p, v, machine)	pooled_lost_text(p, v, machine, (char[LOST_TEXT_LEN]){ })
+const char *pooled_lost_text(const struct pool *p, const struct pool_volume *v, u32 machine,
+			     char text[LOST_TEXT_LEN]);
+
+/* Explain why the copy that lost_keeps_copy() names does not leave. */
+int pooled_refuse_kept(const struct pool *p, const struct pool_volume *v);
 
 /* Say in a line why @machine is unfit.  The second one does so for each, and a copy of @v. */
 void pool_tell_why(const struct pool *p, u32 machine, enum unfit why);
@@ -85,9 +96,16 @@ int pooled_restore(struct pool *p, const struct restore *from, const struct pool
 int pooled_check_size(u64 size);
 int pooled_resize(struct pool *p, struct pool_volume *v, u64 size);
 
-/* volume_move.c.  @v is from pool_find_volume().  @confirm is asked before copies are given up. */
-int pooled_set_copies(struct pool *p, const struct pool_volume *v, u32 copies, confirm_fn *confirm);
-int pooled_move(struct pool *p, const struct pool_volume *v, u32 from, u32 to, bool dry_run);
+/*
+ * volume_move.c.  @v is from pool_find_volume().  @confirm is asked before copies are given up.
+ * @force: an old copy goes even if it may have blocks that the others have lost
+ */
+int pooled_set_copies(struct pool *p, const struct pool_volume *v, u32 copies, bool force,
+		      confirm_fn *confirm);
+int pooled_move(struct pool *p, const struct pool_volume *v, u32 from, u32 to, bool force,
+		bool dry_run);
+/* Let the copies go that only stay for such blocks. */
+int pooled_give_up_blocks(struct pool *p, const struct pool_volume *v, bool dry_run);
 int pool_balance(struct pool *p, bool dry_run);
 
 /*
@@ -119,9 +137,11 @@ int snapshot_find_source(struct pool *p, const struct pool_snapshot *snap, struc
 
 /* snapshot_delete.c */
 int snapshot_delete(struct pool *p, struct pool_snapshot *snap);
+/* Free the @nr snapshots on @machine alone.  Others have to keep them. */
+int snapshots_give_up(struct pool *p, const struct pool_snapshot *snap, u32 nr, u32 machine);
 /* Keep only the newest @keep in the series of each of @snap. */
 int snapshots_prune(struct pool *p, const struct pool_snapshot *snap, u32 nr, u32 keep);
-/* Wait until the machines that answer have freed all snapshots that are deleted. */
+/* Wait until the machines that answer have freed all snapshots that are deleted or given up. */
 void snapshots_await_freed(struct pool *p);
 
 /* machine.c.  A drained machine gets no copies, and loses those that it has. */

@@ -91,12 +91,28 @@ enum missing_disk {
 	MISSING_BELOW_THIN,
 };
 
+#define PROFILE_LOSSES	12	/* a machine reports the lost blocks of so many copies */
+
+/**
+ * struct lost_blocks - the blocks that a copy cannot read, or has caught up without
+ * @volume: how the volume's UUID begins
+ * @nr: how many blocks of 4 KiB; 0: none
+ * @first: where the first one begins, in bytes
+ */
+struct lost_blocks {
+	u8 volume[8];
+	u32 nr;
+	u64 first;
+};
+
 /**
  * struct machine_profile - what a machine reports beside its record, where 0.3 does not look
  * @sector_size: of its disks
  * @host: its host name, unchecked
  * @snapshot_failed: LVM has refused its last snapshot, a short while ago
  * @missing_disk: an enum missing_disk
+ * @disk_fails: it cannot read the superblocks of one of its copies
+ * @verifying: it compares the copies of a volume, before that gives one up
  *
  * A profile may be missing or old, so zeros mean "not known", and nothing is destroyed on its word.
  */
@@ -106,6 +122,9 @@ struct machine_profile {
 	struct thin_usage usage;
 	u8 snapshot_failed;
 	u8 missing_disk;
+	u8 disk_fails;
+	u8 verifying;
+	struct lost_blocks lost[PROFILE_LOSSES];
 };
 
 /**
@@ -126,7 +145,7 @@ struct pool_machine {
 enum seen {
 	SEEN_ABSENT,		/* it is no member */
 	SEEN_ARRIVING,		/* a learner that catches up */
-	SEEN_WAITING,		/* before the upgrade: caught up, but the old copy is in use */
+	SEEN_WAITING,		/* caught up, but it lacks blocks, or the old copy is in use */
 	SEEN_SILENT,		/* a learner that does not work */
 	SEEN_GOOD,		/* this and the rest are voters */
 	SEEN_BEHIND,
@@ -213,10 +232,10 @@ enum snapshot_state {
 };
 
 enum take {
-	TAKE_ASKED,
+	TAKE_ASKED,		/* in a good snapshot: it may have counted, and is checked again */
 	TAKE_READY,		/* it waits for the pause, or has not checked its snapshot yet */
 	TAKE_HAS,
-	TAKE_FAILED,
+	TAKE_FAILED,		/* or it is to give the snapshot up */
 };
 
 /**

@@ -73,10 +73,7 @@ enum unfit space_unfit(const struct thin_space *space, u64 bytes)
 {
 	if (space->trouble || space->bytes < 100)
 		return UNFIT_TROUBLE;
-	if (space->metadata >= POOL_FULL_PERCENT ||
-	    space->data + bytes / (space->bytes / 100) >= POOL_FULL_PERCENT)
-		return UNFIT_FULL;
-	return FIT;
+	return room_fits(space, bytes, ROOM_NEW) ? FIT : UNFIT_FULL;
 }
 
 enum unfit machine_unfit(const struct sight *s, const struct catalog *c, u32 machine, u64 bytes)
@@ -117,6 +114,8 @@ enum unfit machine_unfit_for(const struct sight *s, const struct catalog *c, u32
 
 	if (why || stays)
 		return why;
+	if (catalog_machine(c, machine)->profile.disk_fails)
+		return UNFIT_TROUBLE;
 	if (catalog_machine(c, machine)->profile.sector_size > v->block_size)
 		return UNFIT_SECTORS;
 	if (p ? !may_begin_again(p) : v->nr_places == ARRAY_SIZE(v->place))

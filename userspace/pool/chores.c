@@ -3,6 +3,7 @@
 
 #include "choose.h"
 #include "chores.h"
+#include "lost.h"
 #include "room.h"
 #include "snapshot.h"
 
@@ -13,6 +14,7 @@ const u8 no_volume[16];
 /*
  * The chores are collected kind by kind, so that the list has the most urgent ones.
  * @rebuilds: those that this machine has begun, and those in the list
+ * @pending: the bytes that this machine's new copies still take, with those in the list
  */
 struct list {
 	const struct sight *s;
@@ -21,6 +23,7 @@ struct list {
 	enum chore_kind kind;
 	u32 nr;
 	u32 rebuilds;
+	u64 pending;
 	struct chore *chores;
 };
 
@@ -36,14 +39,33 @@ static bool add(struct list *l, enum chore_kind kind, const u8 *uuid, u32 member
 	return true;
 }
 
+static bool has_room(const struct list *l, const struct pool_volume *v)
+{
+	return room_for_rebuild(l->c, v, l->s->self, l->pending);
+}
+
+/* Each copy that is filled from the others begins here.  Only a ready volume's is a rebuild. */
+static void add_filling(struct list *l, enum chore_kind kind, const struct pool_volume *v)
+{
+	bool rebuilds = kind == CHORE_RENEW || v->state == VOLUME_READY;
+
+	if ((rebuilds && l->rebuilds >= REBUILDS_AT_ONCE) || !has_room(l, v) ||
+	    !add(l, kind, v->uuid, 0))
+		return;
+	l->rebuilds += rebuilds;
+	l->pending += room_of_rebuild(l->c, v, l->s->self);
+}
+
 /* ---- as a volume's leader ---- */
 
 /*
  * Return a member that is not wanted and can be spared, or 0.  A good one goes last, because the
  * majority may need it until the others have gone.
  */
-static u32 member_to_drop(const struct pool_volume *v, const struct sight_group *g)
+static u32 member_to_drop(const struct list *l, const struct pool_volume *v,
+			  const struct sight_group *g)
 {
+	bool lacks_blocks = lost_by_all(l->s, l->c, v);
 	u32 voters = 0, good = 0, spare = 0;
 
 	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
@@ -51,7 +73,8 @@ static u32 member_to_drop(const struct pool_volume *v, const struct sight_group 
 		good += m->seen == SEEN_GOOD && volume_wants(v, m->machine);
 	}
 	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
-		if (volume_wants(v, m->machine) || group_replaces(g, m->id))
+		if (volume_wants(v, m->machine) || group_replaces(g, m->id) ||
+		    (lacks_blocks && sight_machine(l->s, m->machine)))
 			continue;
 		if (!seen_votes(m->seen) || (m->seen == SEEN_BAD && voters > v->copies))
 			return m->id;
@@ -80,15 +103,33 @@ static bool all_answer(const struct sight_group *g)
 	return true;
 }
 
+/*
+ * No new copy takes the place of this member, so nobody has read the blocks of those that stay.  A
+ * comparison repairs the blocks that a disk cannot read, or else makes them known as lost.
+ */
+static bool needs_verify(const struct list *l, const struct sight_copy *copy, u32 leaving)
+{
+	const struct sight_group *g = &copy->group;
+
+	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++)
+		if (m->id == leaving && m->seen == SEEN_GOOD)
+			return !copy->verified || !memory_began_verify(l->m, copy->uuid);
+	return false;
+}
+
 static void add_for_group(struct list *l, const struct pool_volume *v,
 			  const struct sight_copy *copy)
 {
-	u32 spare = member_to_drop(v, &copy->group);
+	u32 spare = member_to_drop(l, v, &copy->group);
 
 	if (copy->lacks_features && all_answer(&copy->group))
 		add(l, CHORE_UPGRADE, v->uuid, 0);
-	if (spare)
+	if (spare && !needs_verify(l, copy, spare))
 		add(l, CHORE_DROP, v->uuid, spare);
+	else if (spare && !copy->verifying)
+		add(l, CHORE_VERIFY, v->uuid, 0);
+	else if (spare)
+		return;
 	else if (copy->size < v->wanted_size && all_have_room(v, &copy->group))
 		add(l, CHORE_RESIZE, v->uuid, 0);
 }
@@ -100,7 +141,7 @@ static bool may_start(const struct sight *s, const struct sight_copy *copy)
 	if (copy->state != COPY_STOPPED)
 		return copy->state <= COPY_DOWN;
 	return s->knows_copies && s->space.trouble != THIN_BROKEN &&
-	       max(s->space.data, s->space.metadata) < RESTART_PERCENT;
+	       room_fits(&s->space, 0, ROOM_RESTART);
 }
 
 /* This machine may have started from an old image of its disk, and the volume may have moved. */
@@ -122,6 +163,7 @@ static bool others_are_good(const struct sight *s, const struct pool_volume *v)
 	return 2 * good > voters;
 }
 
+/* The old copy goes first.  It may have blocks that the others have lost. */
 static bool may_renew(const struct list *l, const struct pool_volume *v,
 		      const struct sight_copy *copy)
 {
@@ -129,7 +171,17 @@ static bool may_renew(const struct list *l, const struct pool_volume *v,
 
 	return copy->state <= COPY_DOWN && memory_is_unusable(l->m, copy->uuid) && v &&
 	       volume_wants(v, s->self) && s->knows_copies && !s->space.trouble &&
-	       l->rebuilds < REBUILDS_AT_ONCE && others_are_good(s, v);
+	       l->rebuilds < REBUILDS_AT_ONCE && has_room(l, v) && others_are_good(s, v) &&
+	       !lost_by_all(s, l->c, v);
+}
+
+/* Is @copy new, and still getting its data? */
+static bool is_filling(const struct sight *s, const struct pool_volume *v,
+		       const struct sight_copy *copy)
+{
+	const struct place *p = v ? volume_place(v, s->self) : NULL;
+
+	return copy->learner && p && p->seen != SEEN_WAITING;
 }
 
 /* A copy hears that it has left only from members that it knows, and those may all have left. */
@@ -174,7 +226,9 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 		 volume_is_led(l->s, v))
 		add(l, CHORE_FREE_IF_LEFT, copy->uuid, 0);
 	else if (may_renew(l, v, copy))
-		l->rebuilds += add(l, CHORE_RENEW, copy->uuid, 0);
+		add_filling(l, CHORE_RENEW, v);
+	else if (is_filling(l->s, v, copy) && !room_fits(&l->s->space, l->pending, ROOM_FILLING))
+		add(l, CHORE_GIVE_UP, copy->uuid, copy->learner);
 	/* A machine gives up its place only without a copy, so one without a place is old. */
 	else if (copy_awaits_pool(l->s, l->c, copy) || (copy->alone && v && !p))
 		return;
@@ -200,6 +254,19 @@ static u32 rebuilds_begun(const struct sight *s, const struct catalog *c)
 			      p->seen != SEEN_BEHIND;
 	}
 	return nr;
+}
+
+static u64 bytes_pending(const struct sight *s, const struct catalog *c)
+{
+	u64 bytes = 0;
+
+	for (const struct sight_copy *copy = s->copy; copy < s->copy + s->nr_copies; copy++) {
+		const struct pool_volume *v = catalog_volume(c, copy->uuid);
+
+		if (is_filling(s, v, copy) && !copy->leaderless)
+			bytes += v->used - min(v->used, copy->used);
+	}
+	return bytes;
 }
 
 static bool is_to_clone(const struct sight *s, const struct pool_volume *v)
@@ -233,11 +300,8 @@ static void add_for_missing(struct list *l, const struct pool_volume *v)
 		add(l, CHORE_CLONE, v->uuid, 0);
 	else if (v->state == VOLUME_NEW && v->founder == s->self && !volume_is_clone(v))
 		add(l, CHORE_FOUND, v->uuid, 0);
-	else if (v->state == VOLUME_FOUNDED && volume_is_led(s, v))
-		add(l, CHORE_JOIN, v->uuid, 0);
-	/* A machine with a new disk is wanted by many volumes at once. */
-	else if (v->state == VOLUME_READY && volume_is_led(s, v) && l->rebuilds < REBUILDS_AT_ONCE)
-		l->rebuilds += add(l, CHORE_JOIN, v->uuid, 0);
+	else if ((v->state == VOLUME_FOUNDED || v->state == VOLUME_READY) && volume_is_led(s, v))
+		add_filling(l, CHORE_JOIN, v);
 }
 
 /* A device that comes before this machine's copy would not read from it. */
@@ -275,7 +339,7 @@ static void add_for_snapshot(struct list *l, const struct catalog *c,
 	if (own->draft ? !keeps_draft(l->s, catalog_volume(c, own->uuid)) :
 			 t && (snap->state == SNAPSHOT_DELETED || t->take == TAKE_FAILED))
 		add(l, CHORE_FREE_SNAPSHOT, own->uuid, 0);
-	else if (t && t->take == TAKE_READY && snap->state != SNAPSHOT_ASKED && !own->suspect)
+	else if (t && t->take <= TAKE_READY && snap->state != SNAPSHOT_ASKED && !own->suspect)
 		add(l, CHORE_CHECK, own->uuid, 0);
 }
 
@@ -305,6 +369,7 @@ u32 chores_list(const struct sight *s, const struct catalog *c, const struct mem
 	struct list l = { .s = s, .c = c, .m = m, .chores = chores };
 
 	l.rebuilds = c ? rebuilds_begun(s, c) : 0;
+	l.pending = c ? bytes_pending(s, c) : 0;
 	for (; l.kind < CHORE_KINDS; l.kind++) {
 		if (s->knows_copies && s->set_back)
 			add(&l, CHORE_SET_BACK, no_volume, 0);

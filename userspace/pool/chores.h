@@ -14,6 +14,7 @@ enum chore_kind {
 	CHORE_DETACH,		/* the volume is deleted, so its device goes, even if it is open */
 	CHORE_FOLLOW,		/* the same after a rollback, but the new volume is attached */
 	CHORE_DROP,		/* remove a member from the group that this machine leads */
+	CHORE_GIVE_UP,		/* remove this machine's new copy, which would fill the thin pool */
 	CHORE_FREE,		/* remove the logical volume, once its device is closed */
 	CHORE_FREE_IF_LEFT,	/* the same, if the group's leader knows that its member has left */
 	CHORE_CHECK,		/* read a new snapshot, and note whether it counts */
@@ -25,6 +26,7 @@ enum chore_kind {
 	CHORE_RENEW,		/* the same, in place of an unusable one */
 	CHORE_EXTEND,		/* enlarge the logical volume for wanted_size */
 	CHORE_RESIZE,		/* ask the group that this machine leads for wanted_size */
+	CHORE_VERIFY,		/* let it compare its members, before a good one leaves */
 	CHORE_UPGRADE,		/* ask it for the features that the pool has */
 	CHORE_ASK,		/* ask for the members, so that a copy hears if it has left */
 	CHORE_LEAD,		/* ask for leadership, so that a copy can correct its machine */
@@ -33,7 +35,7 @@ enum chore_kind {
 
 extern const u8 no_volume[16];
 
-/* @uuid: the volume or snapshot; no_volume if it is for the machine.  @member: for CHORE_DROP */
+/* @uuid: the volume or snapshot; no_volume if it is for the machine.  @member: to be removed */
 struct chore {
 	enum chore_kind kind;
 	u8 uuid[16];

@@ -90,13 +90,12 @@ int copy_read_super(const struct lv *lv, struct raftblk_super *s)
 }
 
 /* One whose superblocks were overwritten has a log or data behind them, which may be needed. */
-bool copy_is_blank(const struct lv *lv)
+bool copy_has_no_data(const struct lv *lv)
 {
-	struct raftblk_super s;
 	struct device dev __device_close = { .fd = -1 };
 	u64 start, end;
 
-	if (copy_read_super(lv, &s) != -ENODATA || device_open_shared(&dev, lv->path))
+	if (device_open_shared(&dev, lv->path))
 		return false;
 	device_thin_used(&dev, &start, &end);
 	return dev.bytes > HEAD_BYTES && end <= HEAD_BYTES;
@@ -324,16 +323,18 @@ int copy_clone(struct pool *p, const struct pool_volume *v, bool *refused)
 	       thin_finish(p->thin, own.uuid);
 }
 
+/* The leader checks again that enough voters stay.  Its superblock may have an old number. */
+int copy_ask_removal(struct pool *p, const struct pool_volume *v, u32 id,
+		     enum lost_blocks_choice choice)
+{
+	return ask_removal(p->nl, POOLED_GROUP(p->name, v->uuid), id,
+			   p->sight->upgraded ? v->copies : 0, choice);
+}
+
+/* The learner's logical volume is gone or unusable, so it has no block for the others. */
 static int drop_learner(struct new_copy *n, u32 id)
 {
-	struct raftblk_change c = {
-		.kind = RAFTBLK_CHANGE_REMOVE,
-		.to = id,
-		.copies = n->p->sight->upgraded ? n->v->copies : 0,
-	};
-	int err = ask_change(n->p->nl, &n->j.group, &c);
-
-	return err == -ENOENT ? EXIT_OK : pooled_fail(n->p, n->v->name, err);
+	return pooled_fail(n->p, n->v->name, copy_ask_removal(n->p, n->v, id, GIVE_UP_BLOCKS));
 }
 
 /* Set @n->j.join.replaces.  @ready stays false if a learner had to be removed first. */
@@ -362,6 +363,19 @@ int copy_join(struct pool *p, const struct pool_volume *v, bool *refused)
 	return ready ? make_copy(&n, true, refused) : ret;
 }
 
+/*
+ * The catalog tells of lost blocks late, so ask the leader.  It looks at those first, and then
+ * refuses this removal, because no volume has that many copies.
+ */
+static int check_spared(struct new_copy *n)
+{
+	u32 old = n->j.join.replaces;
+	int err = !n->p->sight->upgraded || !old ? 0 :
+		  ask_removal(n->p->nl, &n->j.group, old, POOL_MACHINES, KEEP_BLOCKS);
+
+	return pooled_fail(n->p, n->v->name, err == -ESTALE ? 0 : err);
+}
+
 /* The old copy is down.  So the join proves that the group can commit without it. */
 int copy_renew(struct pool *p, const struct pool_volume *v, bool *refused)
 {
@@ -374,7 +388,7 @@ int copy_renew(struct pool *p, const struct pool_volume *v, bool *refused)
 	ret = old ? plan_join(&n, &ready) : EXIT_OK;
 	if (!ready)
 		return ret;
-	ret = ask_group(&n, false) ?:
+	ret = check_spared(&n) ?: ask_group(&n, false) ?:
 	      copy_remove_lv(p, old, "it is damaged or suspect, and the other copies have admitted "
 			     "a new one");
 	return ret ?: make_copy(&n, false, refused);

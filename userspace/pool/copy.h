@@ -4,6 +4,7 @@
 #define RAFTBLK_TOOL_COPY_IN_POOL_H
 
 #include "../../kernel/core/format/meta.h"
+#include "../cluster/removal.h"
 #include "pool.h"
 
 /* The size of a copy's logical volume, and the reverse. */
@@ -16,8 +17,8 @@ u32 copy_extent(u64 size);
 /* Read its superblock, without the secrets.  Return as device_super(). */
 int copy_read_super(const struct lv *lv, struct raftblk_super *s);
 
-/* Is it certain that this logical volume has no superblock, no log and no data? */
-bool copy_is_blank(const struct lv *lv);
+/* Is it certain that this logical volume has no log and no data? */
+bool copy_has_no_data(const struct lv *lv);
 
 /* Is this copy, which is down, a majority by itself?  Yes in case of doubt. */
 bool copy_is_alone(const struct lv *lv);
@@ -46,6 +47,10 @@ int copy_clone(struct pool *p, const struct pool_volume *v, bool *refused);
  * @refusal gets the reason of a refusal, for member_is_unusable().
  */
 int copy_start(struct pool *p, const u8 *uuid, int *refusal);
+
+/* Ask the leader of @v to remove its member @id.  Return as ask_removal(). */
+int copy_ask_removal(struct pool *p, const struct pool_volume *v, u32 id,
+		     enum lost_blocks_choice choice);
 
 /* Take it down, and remove its logical volume.  @force: even if its device is open */
 int copy_free(struct pool *p, const u8 *uuid, bool force, const char *ground);

@@ -7,6 +7,7 @@
 #include "../lib/error.h"
 #include "../lib/size.h"
 #include "admin.h"
+#include "lost.h"
 #include "room.h"
 #include "snapshot.h"
 
@@ -39,7 +40,7 @@ int pool_refuse_unheard(const struct pool *p, const struct pool_volume *v, u32 u
 		    "Stop it there, or %s", p->name, v->name, pool_host(p, user), way_out);
 }
 
-void pool_tell_trouble(const struct pool *p, u32 machine)
+static bool tell_trouble(const struct pool *p, u32 machine)
 {
 	const struct pool_machine *m = catalog_machine(p->catalog, machine);
 	const char *host = pool_host(p, machine);
@@ -49,8 +50,42 @@ void pool_tell_trouble(const struct pool *p, u32 machine)
 	else if (m && m->error[0])
 		fprintf(stderr, "  %s says: %s\n", host, m->error);
 	else
+		return false;
+	return true;
+}
+
+void pool_tell_known_trouble(const struct pool *p, u32 machine)
+{
+	tell_trouble(p, machine);
+}
+
+void pool_tell_trouble(const struct pool *p, u32 machine)
+{
+	if (!tell_trouble(p, machine))
 		fprintf(stderr, "  %s has not done its part; see 'systemctl status raftblk-tend@%s' there\n",
-			host, p->name);
+			pool_host(p, machine), p->name);
+}
+
+const char *pooled_lost_text(const struct pool *p, const struct pool_volume *v, u32 machine,
+			     char text[LOST_TEXT_LEN])
+{
+	const struct lost_blocks *lost = lost_on(p->catalog, v, machine);
+
+	snprintf(text, LOST_TEXT_LEN, "the copy on %s has lost %u block%s of 4 KiB, from byte %llu on",
+		 pool_host(p, machine), lost->nr, lost->nr == 1 ? "" : "s",
+		 (unsigned long long)lost->first);
+	return text;
+}
+
+int pooled_refuse_kept(const struct pool *p, const struct pool_volume *v)
+{
+	const struct place *kept = lost_keeps_copy(p->sight, p->catalog, v);
+	const struct place *lacking = lost_by_all(p->sight, p->catalog, v);
+
+	return fail(REFUSED(LAST_COPY), "%s/%s keeps its old copy on %s, because %s. The old copy goes by "
+		    "itself when it has sent those blocks, or when they are written again. 'raftblk balance "
+		    "%s/%s --force' gives them up", p->name, v->name, pool_host(p, kept->machine),
+		    LOST_TEXT(p, v, lacking->machine), p->name, v->name);
 }
 
 static void tell_no_room(const struct pool *p, const struct pool_machine *m)
@@ -79,6 +114,8 @@ void pool_tell_why(const struct pool *p, u32 machine, enum unfit why)
 	else if (why == UNFIT_SECTORS)
 		fprintf(stderr, "  %s has sectors of %u bytes, so it takes only volumes with --block-size 4096\n",
 			host, m->profile.sector_size);
+	else if (why == UNFIT_TROUBLE && m->profile.disk_fails)
+		fprintf(stderr, "  the disk of %s gives errors; see 'raftblk status %s'\n", host, p->name);
 	else if (why == UNFIT_TROUBLE && !m->error[0])
 		fprintf(stderr, "  %s has no thin pool that takes new volumes; see 'raftblk status %s'\n",
 			host, p->name);

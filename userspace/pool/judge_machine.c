@@ -107,6 +107,9 @@ static void judge_thin_pool(struct judge *j, const struct pool_machine *m)
 	else if (m->space.trouble == THIN_CROWDED)
 		emit(j, m->id, RAFTBLK_CAUSE_THIN_POOL_FULL, CONDITION_VG_FULL,
 		     ADVICE_FEWER_VOLUMES);
+	else if (m->profile.disk_fails)
+		emit(j, m->id, RAFTBLK_CAUSE_THIN_POOL_BROKEN, CONDITION_DISK_FAILS,
+		     ADVICE_MEND_DISK);
 	judge_room(j, m);
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The findings about a machine's room: what takes it, and whether new logical volumes get any. */
 #include "judge_internal.h"
+#include "move.h"
 #include "room.h"
 #include "snapshot.h"
 #include "spread.h"
@@ -46,14 +47,19 @@ static void advise_freeing(struct finding *f, const struct pool_machine *m, u32 
 		advise(f, m->space.data < RESTART_PERCENT ? ADVICE_TRIM : ADVICE_DELETE_VOLUMES);
 }
 
-/* Advise half as much again.  The metadata begins with a hundredth of the thin pool. */
-static void advise_growing(struct finding *f, const struct pool_machine *m, bool metadata)
+/*
+ * Advise half as much again, and at least @needed MiB.  The metadata begins with a hundredth of the
+ * thin pool.
+ */
+static void advise_growing(struct finding *f, const struct pool_machine *m, bool metadata,
+			   u64 needed)
 {
 	enum pool_advice extend = metadata ? ADVICE_EXTEND_METADATA : ADVICE_EXTEND_DATA;
 	const struct thin_usage *u = &m->profile.usage;
 	u64 size = m->space.bytes >> 20, growth = u->growth >> 20;
-	u64 wanted = max_t(u64, size / (metadata ? 200 : 2), 4);
-	bool helps = growth && (metadata || 100 * growth >= GROWTH_MIN_PERCENT * size);
+	u64 wanted = max(max_t(u64, size / (metadata ? 200 : 2), 4), needed);
+	bool helps = growth && growth >= needed &&
+		     (metadata || 100 * growth >= GROWTH_MIN_PERCENT * size);
 
 	advise(f, extend, .amount = helps ? min(wanted, growth) : wanted);
 	if (!u->vg[0])
@@ -88,9 +94,39 @@ static void judge_filling(struct judge *j, const struct pool_machine *m, bool me
 		state_usage(&f, m, snapshots);
 	if (!metadata && spread_relieves(j->pool->catalog, j->pool->sight, m->id))
 		advise(&f, ADVICE_BALANCE);
-	advise_growing(&f, m, metadata);
+	advise_growing(&f, m, metadata, 0);
 	if (!metadata)
 		advise_freeing(&f, m, snapshots);
+	judge_emit(j, &f);
+}
+
+/* A copy that has merely stopped in a full thin pool needs no rebuild. */
+static bool waits_for_room(const struct catalog *c, const struct pool_volume *v,
+			   const struct pool_machine *m)
+{
+	const struct place *p = volume_place(v, m->id);
+
+	return v->state == VOLUME_READY && p && p->wanted && !m->space.trouble &&
+	       (p->own == OWN_NONE || (p->own == OWN_BROKEN && m->space.data < RESTART_PERCENT)) &&
+	       p->seen != SEEN_GOOD && !room_for_rebuild(c, v, m->id, 0);
+}
+
+static void judge_rebuild(struct judge *j, const struct pool_machine *m,
+			  const struct pool_volume *v)
+{
+	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_THIN_POOL_FULL, .machine = m->id,
+				   .name = v->name);
+	u64 bytes = room_of_rebuild(j->pool->catalog, v, m->id);
+	u64 used = m->space.bytes / 100 * (m->space.data + 1) + bytes;
+	u64 size = used / (REBUILD_PERCENT - 1) * 100;
+
+	/* The metadata has a finding of its own. */
+	if (size <= m->space.bytes)
+		return;
+	state(&f, CONDITION_NO_ROOM_TO_REBUILD, .amount = bytes, .count = REBUILD_PERCENT);
+	advise_growing(&f, m, false, DIV_ROUND_UP(size - m->space.bytes, MIB));
+	if (copy_has_snapshots(j->pool->catalog, v, m->id))
+		advise(&f, ADVICE_GIVE_UP_SNAPSHOTS);
 	judge_emit(j, &f);
 }
 
@@ -115,5 +151,8 @@ void judge_room(struct judge *j, const struct pool_machine *m)
 {
 	judge_filling(j, m, true);
 	judge_filling(j, m, false);
+	catalog_for_each(r, j->pool->catalog, RECORD_VOLUME)
+		if (waits_for_room(j->pool->catalog, &r->volume, m))
+			judge_rebuild(j, m, &r->volume);
 	judge_refusing(j, m);
 }

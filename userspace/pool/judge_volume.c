@@ -3,6 +3,7 @@
 #include "../module/observe.h"
 #include "choose.h"
 #include "judge_internal.h"
+#include "lost.h"
 #include "room.h"
 
 #define STATE(name)	(1U << PLACE_##name)
@@ -193,10 +194,12 @@ static void judge_without_spare(struct finding *f)
 	struct ids failed = find(f, WANTED, FAILED & ~STATE(REFUSED)), in_place = { 0 };
 
 	for (u32 i = 0; i < failed.nr; i++)
-		if (machine_unfit(f->pool->sight, f->pool->catalog, failed.id[i], 0) == FIT)
+		if (machine_unfit(f->pool->sight, f->pool->catalog, failed.id[i], 0) == FIT &&
+		    room_for_rebuild(f->pool->catalog, f->volume, failed.id[i], 0))
 			ids_add(&in_place, failed.id[i]);
 	if (in_place.nr + find(f, WANTED, STATE(GOOD) | COMING).nr >= f->volume->copies) {
-		if (failed.nr > find(f, WANTED, STATE(BAD)).nr)
+		if (failed.nr > find(f, WANTED, STATE(BAD)).nr &&
+		    !lost_by_all(f->pool->sight, f->pool->catalog, f->volume))
 			advise(f, ADVICE_AWAIT_REBUILD, .on = in_place);
 	} else {
 		state(f, CONDITION_NO_SPARE);
@@ -250,6 +253,8 @@ static void judge_waiting(struct finding *f, struct ids waiting)
 		if (volume_has_user(f->volume, p->machine) && !ids_have(&old, p->machine))
 			ids_add(&others, p->machine);
 	state(f, CONDITION_COPY_READY, .on = waiting);
+	if (lost_on(f->pool->catalog, f->volume, waiting.id[0]))
+		return;
 	state(f, CONDITION_OLD_COPY_OPEN, .on = old);
 	advise(f, ADVICE_CLOSE, .on = old);
 	advise_if_any(f, ADVICE_CLOSE_OTHERS, others);
@@ -269,7 +274,8 @@ static void judge_arriving(struct finding *f)
 		state(f, CONDITION_COPY_BEHIND, .on = filling);
 	} else {
 		state(f, CONDITION_COPY_ABSENT, .on = absent);
-		advise_on_late(f, &absent);
+		if (room_for_rebuild(f->pool->catalog, f->volume, absent.id[0], 0))
+			advise_on_late(f, &absent);
 	}
 }
 
@@ -303,6 +309,36 @@ static void judge_resize(struct finding *f)
 	f->redundant = false;
 }
 
+static void judge_lost_blocks(struct finding *f)
+{
+	const struct catalog *c = f->pool->catalog;
+	const struct place *kept = lost_keeps_copy(f->pool->sight, c, f->volume);
+	const struct lost_blocks *lost;
+	struct ids all = { 0 }, others = { 0 };
+
+	volume_for_each_place(p, f->volume) {
+		if (p->seen == SEEN_ABSENT || !lost_on(c, f->volume, p->machine))
+			continue;
+		if (all.nr)
+			ids_add(&others, p->machine);
+		ids_add(&all, p->machine);
+	}
+	if (!all.nr)
+		return;
+	lost = lost_on(c, f->volume, all.id[0]);
+	f->cause = min_t(enum raftblk_cause, f->cause, RAFTBLK_CAUSE_LOST_BLOCKS);
+	f->redundant = false;
+	state(f, CONDITION_COPY_LACKS_BLOCKS, .on = { 1, { all.id[0] } }, .count = lost->nr,
+	      .amount = lost->first);
+	state_if_any(f, CONDITION_OTHERS_LACK_BLOCKS, others);
+	advise(f, lost_by_all(f->pool->sight, c, f->volume) ? ADVICE_WRITE_BLOCKS :
+							      ADVICE_CHECK_DISK, .on = all);
+	if (kept) {
+		state(f, CONDITION_OLD_COPY_KEPT, .on = { 1, { kept->machine } });
+		advise(f, ADVICE_GIVE_UP_BLOCKS);
+	}
+}
+
 static void judge_working(struct finding *f)
 {
 	const struct pool_volume *v = f->volume;
@@ -316,6 +352,7 @@ static void judge_working(struct finding *f)
 		judge_drain(f);
 	if (v->size < v->wanted_size)
 		judge_resize(f);
+	judge_lost_blocks(f);
 }
 
 /* The module knows more of a @group that is up here, and knows it sooner. */

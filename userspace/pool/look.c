@@ -102,6 +102,8 @@ enum seen pool_judge_member(struct nl_volume *vol, struct nl_member *m)
 		return failing ? SEEN_BAD : behind ? SEEN_BEHIND : SEEN_GOOD;
 	if (failing)
 		return SEEN_SILENT;
+	if (!behind && old && m->troubles & RAFTBLK_TROUBLE_LOST_BLOCKS)
+		return SEEN_WAITING;
 	if (vol->features & RAFTBLK_FEATURE_DEVICES)
 		return SEEN_ARRIVING;
 	return !behind && old && member_writes(vol, old) ? SEEN_WAITING : SEEN_ARRIVING;
@@ -114,6 +116,8 @@ static void look_at_group(struct sight_copy *copy, struct nl_volume *vol)
 	copy->leads = true;
 	copy->settled = vol->config_index <= vol->commit;
 	copy->size = vol->size;
+	copy->verifying = vol->verify.running;
+	copy->verified = vol->verify.has.ended && !vol->verify.running && !vol->verify.status;
 	list_for_each(m, vol->members) {
 		if (!(m->flags & RAFTBLK_MEMBER_OLD) != !(m->flags & RAFTBLK_MEMBER_NEW))
 			copy->settled = false;
@@ -137,6 +141,10 @@ static void look_at_member(struct sight_copy *copy, struct nl_volume *vol, const
 	if (copy->state != COPY_UP)
 		return;
 	copy->room = lv ? copy_room(lv->bytes, vol->log_size, vol->extent_size) : vol->size;
+	copy->lost_blocks = vol->lost_blocks;
+	copy->first_lost = vol->first_lost;
+	if (member_self(vol) && !(member_self(vol)->flags & (RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW)))
+		copy->learner = vol->node_id;
 	copy->leaderless = !vol->quorum && vol->electing >= LEADERLESS_MS;
 	copy->isolated = !vol->quorum && !vol->far_leader && vol->electing >= ISOLATED_MS;
 	if (vol->role == RAFTBLK_ROLE_LEADER && vol->quorum)
@@ -149,6 +157,15 @@ static bool wants_to_lead(const struct pool *p, struct nl_volume *vol)
 
 	return member_has_flag(self, RAFTBLK_MEMBER_NEW) && self->machine != p->self &&
 	       vol->quorum && vol->role != RAFTBLK_ROLE_LEADER && !vol->has.catchup;
+}
+
+static void look_at_disk(struct sight_copy *copy, const struct lv *lv)
+{
+	int err = copy_read_super(lv, &(struct raftblk_super){ 0 });
+
+	copy->state = err == -ENODATA && copy_has_no_data(lv) ? COPY_BLANK : COPY_DOWN;
+	copy->unreadable = err == -EIO && lv->active;
+	copy->alone = copy_is_alone(lv);
 }
 
 static void look_at_copy(struct pool *p, const u8 *uuid)
@@ -169,8 +186,7 @@ static void look_at_copy(struct pool *p, const u8 *uuid)
 		copy->lacks_features = s->upgraded && pooled_features(p) & ~vol->features;
 		return;
 	}
-	copy->state = copy_is_blank(lv) ? COPY_BLANK : COPY_DOWN;
-	copy->alone = copy_is_alone(lv);
+	look_at_disk(copy, lv);
 }
 
 static void look_at_copies(struct pool *p)

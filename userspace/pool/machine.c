@@ -11,6 +11,7 @@
 #include "admin.h"
 #include "choose.h"
 #include "fence.h"
+#include "lost.h"
 #include "orders.h"
 #include "snapshot.h"
 #include "store.h"
@@ -57,6 +58,10 @@ static void tell_stuck(const struct pool *p, const struct pool_volume *v, u32 ma
 {
 	const struct place *next = find_seen(v, SEEN_ABSENT) ?: find_seen(v, SEEN_SILENT);
 
+	if (lost_keeps_copy(p->sight, p->catalog, v)) {
+		pooled_refuse_kept(p, v);
+		return;
+	}
 	fprintf(stderr, "%s/%s: ", p->name, v->name);
 	if (!volume_is_led(p->sight, v)) {
 		fputs("it has no leader; start the machines that have its copies\n", stderr);

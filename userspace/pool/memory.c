@@ -9,6 +9,7 @@
 #define PAUSE_MAX_MS	120000
 #define FAILING_MS	60000
 #define BEGIN_MS	30000	/* for an idle tend to notice a new copy, and to begin it */
+#define RECOVERED_MS	600000	/* a copy that has worked this long, or for replace-after, is well */
 #define ERROR_MS	300000	/* an error that lasts is repeated within this time */
 
 static const struct recall *recall_find(const struct memory *m, const u8 *uuid)
@@ -39,13 +40,24 @@ static struct recall *recall_of(struct memory *m, const u8 *uuid, u64 now)
 	return r;
 }
 
+static const struct outage *outage_find(const struct recall *r, u32 machine)
+{
+	for (u32 i = 0; r && i < ARRAY_SIZE(r->bad); i++)
+		if (r->bad[i].machine == machine)
+			return &r->bad[i];
+	return NULL;
+}
+
 /* For a copy that is not begun, this is in the future, because replace-after may be short. */
 static u64 bad_since(const struct recall *r, const struct place *p, u64 now)
 {
-	for (u32 i = 0; r && i < ARRAY_SIZE(r->bad); i++)
-		if (r->bad[i].machine == p->machine)
-			return r->bad[i].since;
-	return p->seen == SEEN_ABSENT ? now + BEGIN_MS : now;
+	const struct outage *o = outage_find(r, p->machine);
+
+	if (o && !o->paused_at)
+		return o->since;
+	if (p->seen == SEEN_ABSENT)
+		return now + BEGIN_MS;
+	return o ? min(o->since, o->paused_at) + (now - o->paused_at) : now;
 }
 
 static bool is_bad(const struct place *p)
@@ -55,18 +67,23 @@ static bool is_bad(const struct place *p)
 }
 
 /* Each machine counts for each volume, because leaders may change more often than copies do. */
-static void watch_volume(struct memory *m, const struct pool_volume *v, u64 now)
+static void watch_volume(struct memory *m, const struct pool_volume *v, u64 recovered_ms, u64 now)
 {
 	struct recall *r = recall_of(m, v->uuid, now), before = *r;
-	u32 nr = 0;
+	u32 nr = 0, voters = 0;
 
 	memset(r->bad, 0, sizeof(r->bad));
 	volume_for_each_place(p, v) {
-		if (!is_bad(p))
-			continue;
-		r->bad[nr].machine = p->machine;
-		r->bad[nr++].since = bad_since(&before, p, now);
+		const struct outage *o = outage_find(&before, p->machine);
+		u64 paused_at = o && o->paused_at ? o->paused_at : now;
+
+		if (is_bad(p))
+			r->bad[nr++] = (struct outage){ p->machine, bad_since(&before, p, now), 0 };
+		else if (o && p->wanted && now < paused_at + recovered_ms)
+			r->bad[nr++] = (struct outage){ p->machine, o->since, paused_at };
+		voters += seen_votes(p->seen);
 	}
+	r->began_verify &= voters > v->copies;
 }
 
 /* Somebody has looked at a machine that is drained.  One that was replaced is no news either. */
@@ -105,11 +122,13 @@ bool memory_moment_is_old(const struct memory *m, u64 moment, u64 now)
 	return moment == m->moment && now >= m->moment_at + MOMENT_MS;
 }
 
-static bool error_is_over(const struct memory *m, const struct sight *s)
+static bool error_is_over(const struct memory *m, const struct sight *s, const struct catalog *c)
 {
 	const struct sight_copy *copy = sight_copy(s, m->error_copy);
 
 	if (m->error_is_start && (copy ? copy->state == COPY_UP : s->knows_copies))
+		return true;
+	if (m->error_needs_record && c && !catalog_volume(c, m->error_copy))
 		return true;
 	return s->now >= m->error_at + ERROR_MS;
 }
@@ -122,13 +141,14 @@ void memory_watch(struct memory *m, const struct sight *s, const struct catalog 
 		m->moment = snap->moment;
 		m->moment_at = s->now;
 	}
-	if (error_is_over(m, s))
+	if (error_is_over(m, s, c))
 		m->error[0] = 0;
 	if (!c || pool_in_storm(s, c))
 		m->storm_at = s->now ?: 1;
 	if (c)
 		catalog_for_each(r, c, RECORD_VOLUME)
-			watch_volume(m, &r->volume, s->now);
+			watch_volume(m, &r->volume,
+				     min_t(u64, catalog_replace_after(c), RECOVERED_MS), s->now);
 }
 
 u64 memory_bad_ms(const struct memory *m, const struct sight *s, const struct pool_volume *v,
@@ -167,6 +187,7 @@ void memory_fail(struct memory *m, const char *error, const u8 *refused, u64 now
 	snprintf(m->error, sizeof(m->error), "%s", error);
 	m->error_at = now;
 	m->error_is_start = false;
+	m->error_needs_record = false;
 	if (!refused)
 		return;
 	recall_of(m, refused, now)->refused = true;
@@ -183,6 +204,12 @@ void memory_fail_start(struct memory *m, const char *error, const u8 *uuid, bool
 	memcpy(m->error_copy, uuid, sizeof(m->error_copy));
 }
 
+void memory_fail_concerns(struct memory *m, const u8 *uuid)
+{
+	m->error_needs_record = true;
+	memcpy(m->error_copy, uuid, sizeof(m->error_copy));
+}
+
 bool memory_has_refused(const struct memory *m, const u8 *uuid, u64 now)
 {
 	const struct recall *r = recall_find(m, uuid);
@@ -193,6 +220,18 @@ bool memory_has_refused(const struct memory *m, const u8 *uuid, u64 now)
 void memory_note_snapshot(struct memory *m, bool failed, u64 now)
 {
 	m->snapshot_failed_until = failed ? now + FAILING_MS : 0;
+}
+
+void memory_note_verify(struct memory *m, const u8 *uuid, u64 now)
+{
+	recall_of(m, uuid, now)->began_verify = true;
+}
+
+bool memory_began_verify(const struct memory *m, const u8 *uuid)
+{
+	const struct recall *r = recall_find(m, uuid);
+
+	return r && r->began_verify;
 }
 
 void memory_set_unusable(struct memory *m, const u8 *uuid, bool unusable, u64 now)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
 
+#include "lost.h"
 #include "move.h"
 #include "snapshot.h"
 
@@ -77,6 +78,15 @@ static struct obstacle check_steady(const struct sight *s, const struct pool_vol
 	return volume_is_changing(v) ? OBSTACLE(CHANGING) : check_good(s, v);
 }
 
+/* A new copy gets the blocks that any present copy has.  So it is enough if one has them all. */
+static struct obstacle check_blocks(const struct catalog *c, const struct sight *s,
+				    const struct pool_volume *v)
+{
+	const struct place *lacking = lost_by_all(s, c, v);
+
+	return lacking ? OBSTACLE(LOST_BLOCKS, lacking->machine) : OBSTACLE(NONE);
+}
+
 /* ---- a move ---- */
 
 struct obstacle copy_obstacle(const struct catalog *c, const struct sight *s,
@@ -86,11 +96,13 @@ struct obstacle copy_obstacle(const struct catalog *c, const struct sight *s,
 
 	if (!volume_wants(v, from))
 		return OBSTACLE(NO_COPY, from);
-	return o.kind ? o : check_release(c, v, from);
+	if (!o.kind)
+		o = check_release(c, v, from);
+	return o.kind ? o : check_blocks(c, s, v);
 }
 
 struct obstacle order_move(const struct catalog *c, const struct sight *s, struct pool_volume *v,
-			   u32 from, u32 to)
+			   u32 from, u32 to, bool force)
 {
 	struct obstacle o = copy_obstacle(c, s, v, from);
 
@@ -99,7 +111,7 @@ struct obstacle order_move(const struct catalog *c, const struct sight *s, struc
 		return OBSTACLE(OLD_RELEASE);
 	if (!volume_wants(v, from) && volume_wants(v, to))
 		return OBSTACLE(NONE);
-	if (o.kind)
+	if (o.kind && !(force && o.kind == OBSTACLE_LOST_BLOCKS))
 		return o;
 	if (machine_unfit_for(s, c, to, v))
 		return OBSTACLE(UNFIT, to);
@@ -138,14 +150,19 @@ static struct obstacle check_more(const struct catalog *c, const struct sight *s
 	return o.kind || nr >= copies ? o : OBSTACLE(FEW_MACHINES);
 }
 
-/* Copies that are not good have to go.  Then come drained ones, and those that no device reads. */
+/*
+ * Copies that are not good have to go.  Then come those with lost blocks, drained ones, and those
+ * that no device reads.
+ */
 static u32 rank_to_go(const struct catalog *c, const struct sight *s, const struct pool_volume *v,
 		      const struct place *p)
 {
 	if (!place_is_good(s, p))
-		return 4;
+		return 5;
 	if (check_release(c, v, p->machine).kind)
 		return 0;
+	if (lost_on(c, v, p->machine))
+		return 4;
 	return catalog_is_drained(c, p->machine) ? 3 : 1 + !volume_has_user(v, p->machine);
 }
 
@@ -199,7 +216,7 @@ static struct obstacle shed(const struct catalog *c, const struct sight *s, stru
 }
 
 struct obstacle order_copies(const struct catalog *c, const struct sight *s, struct pool_volume *v,
-			     u32 copies)
+			     u32 copies, bool force)
 {
 	struct pool_volume next = *v;
 	struct obstacle o;
@@ -210,6 +227,8 @@ struct obstacle order_copies(const struct catalog *c, const struct sight *s, str
 	if (!s->upgraded)
 		return OBSTACLE(OLD_RELEASE);
 	o = copies > v->copies ? check_more(c, s, v, copies) : shed(c, s, &next, copies);
+	if (!o.kind && copies < v->copies && !force)
+		o = check_blocks(c, s, &next);
 	next.copies = copies;
 	if (!o.kind)
 		*v = next;

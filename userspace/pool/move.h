@@ -16,6 +16,7 @@ enum obstacle_kind {
 	OBSTACLE_CHANGING,	/* a copy is arriving or leaving */
 	OBSTACLE_BAD_COPY,	/* the copy on @machine is needed, and is not good */
 	OBSTACLE_SNAPSHOT,	/* no machine with a copy would have @snapshot */
+	OBSTACLE_LOST_BLOCKS,	/* the copies that stay would lack those lost on @machine */
 	OBSTACLE_NO_COPY,	/* @machine has none to give */
 	OBSTACLE_UNFIT,		/* @machine cannot take one */
 	OBSTACLE_FEW_MACHINES,
@@ -40,13 +41,14 @@ bool copy_has_snapshots(const struct catalog *c, const struct pool_volume *v, u3
 struct obstacle copy_obstacle(const struct catalog *c, const struct sight *s,
 			      const struct pool_volume *v, u32 from);
 
+/* @force, here and below: the order is given in spite of OBSTACLE_LOST_BLOCKS */
 struct obstacle order_move(const struct catalog *c, const struct sight *s, struct pool_volume *v,
-			   u32 from, u32 to);
+			   u32 from, u32 to, bool force);
 /* Take that order back, unless that is not safe.  Return whether the copy stays on @from. */
 bool order_stay(struct pool_volume *v, u32 from, u32 to);
 
 struct obstacle order_copies(const struct catalog *c, const struct sight *s, struct pool_volume *v,
-			     u32 copies);
+			     u32 copies, bool force);
 /* Go back to the copies of @old.  Return false if that is not safe. */
 bool order_copies_back(const struct catalog *c, const struct sight *s, struct pool_volume *v,
 		       const struct pool_volume *old);

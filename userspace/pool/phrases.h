@@ -65,6 +65,10 @@
 	X(NO_THIN_TOOLS, "{hosts} makes no volume or snapshot, because it lacks 'thin_check'") \
 	X(MAKES_NO_COPY, "{hosts} makes no volume or snapshot for now, because of an error") \
 	X(SNAPSHOT_FAILED, "{hosts} has failed to make its last snapshot") \
+	X(NO_ROOM_TO_REBUILD, "the thin pool of {hosts} has no room to build this copy again: " \
+	  "that takes {size} more, and has to stay below {count} %") \
+	X(DISK_FAILS, "the disk below the thin pool of {hosts} gives errors, so it gets no new " \
+	  "copies") \
 	X(THIN_BROKEN, "the thin pool of {hosts} has failed, or is read-only") \
 	X(THIN_MISSING, "{hosts} has no thin pool that is active") \
 	X(THIN_UNKNOWN, "LVM on {hosts} does not answer, or has no thin pool that is active") \
@@ -98,6 +102,10 @@
 	X(COPY_ABSENT, "{hosts} is to make a new copy") \
 	X(COPY_READY, "the new copy on {hosts} is ready") \
 	X(OLD_COPY_OPEN, ", but waits while {any} writes to the old one") \
+	X(COPY_LACKS_BLOCKS, "the copy on {hosts} has lost {count} block{|s} of 4 KiB, from byte " \
+	  "{amount} on") \
+	X(OTHERS_LACK_BLOCKS, ", and the copy on {each} has lost blocks too") \
+	X(OLD_COPY_KEPT, "the old copy on {each} stays, because it may have those blocks") \
 	X(COPY_TO_MOVE, "the copy on {each} is to move") \
 	X(CANNOT_MOVE, ", but no other machine can take it")
 
@@ -146,6 +154,8 @@
 	X(ADD_DISK_FIRST, ", but first 'vgextend {vg} DISK{filter}', because too little is free") \
 	X(ADD_DISK_FOR_MORE, " (much more needs 'vgextend {vg} DISK{filter}')") \
 	X(DELETE_SNAPSHOTS, "delete snapshots, which 'raftblk snapshot list {pool}' shows") \
+	X(GIVE_UP_SNAPSHOTS, "give up snapshots there alone, with 'raftblk snapshot delete " \
+	  "{pool}/{volume}@SNAP --on {hosts}'") \
 	X(REMOVE_BACKUP, "if no backup runs on {hosts}, run 'lvremove {vg}/{backup}{filter}' there") \
 	X(REMOVE_FOUND, "if nobody needs the found data, run 'lvremove {vg}/{found}{filter}' " \
 	  "on {hosts}") \
@@ -168,11 +178,17 @@
 	X(REDUCE_VG_BY_FORCE, "if it is lost, and each volume has good copies elsewhere, run " \
 	  "'raftblk down {pool} --force', 'vgreduce --removemissing --force {vg}' and 'raftblk " \
 	  "up {pool}' on {hosts}, which removes its thin pool and all else that used the disk") \
+	X(MEND_DISK, "dmesg on {hosts} names the disk; mend or replace it, or run 'raftblk " \
+	  "balance {pool} --drain {hosts}'") \
 	X(FEWER_VOLUMES, "delete volumes, or let another machine join") \
 	/* a volume */ \
 	X(DELETE, "'raftblk delete {pool}/{volume}' gives it up") \
 	X(CLOSE, "unmount or close the volume there for a moment") \
 	X(CLOSE_OTHERS, "if this lasts, do so on {hosts}") \
+	X(WRITE_BLOCKS, "dmesg on {any} names the sectors; if no disk can read them again, " \
+	  "restore the files that have them") \
+	X(GIVE_UP_BLOCKS, "'raftblk balance {pool}/{volume} --force' lets the old copy go, and " \
+	  "gives up those blocks") \
 	X(AWAIT_REPLACEMENT, "the pool replaces a copy that has not worked for {time}") \
 	X(AWAIT_REBUILD, "once the disk works, the pool restarts or rebuilds the copy on {each} " \
 	  "by itself") \

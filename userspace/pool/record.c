@@ -352,6 +352,13 @@ static void code_profile(struct codec *c, struct machine_profile *p)
 	code_usage(c, &p->usage);
 	code_u8(c, &p->snapshot_failed, true);
 	code_u8(c, &p->missing_disk, MISSING_BELOW_THIN);
+	code_u8(c, &p->disk_fails, true);
+	code_u8(c, &p->verifying, true);
+	for (struct lost_blocks *lost = p->lost; lost < p->lost + PROFILE_LOSSES; lost++) {
+		code_bytes(c, lost->volume, sizeof(lost->volume));
+		code_le32(c, &lost->nr);
+		code_le64(c, &lost->first);
+	}
 }
 
 /* Copy @slot to @d.  Return its machine, or NULL if the slot is blank, damaged or left over. */

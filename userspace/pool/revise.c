@@ -2,12 +2,26 @@
 #include <string.h>
 
 #include "choose.h"
+#include "lost.h"
 #include "revise.h"
+#include "room.h"
 #include "snapshot.h"
 
 #define USED_STEP	(4ULL << 20)	/* less than this, or than a sixteenth, is no news */
 
 /* ---- what any machine says about itself ---- */
+
+static void note_copies(struct machine_profile *profile, const struct sight *s,
+			const struct memory *m)
+{
+	profile->disk_fails = false;
+	profile->verifying = false;
+	for (const struct sight_copy *copy = s->copy; copy < s->copy + s->nr_copies; copy++) {
+		profile->disk_fails |= copy->unreadable;
+		profile->verifying |= copy->verifying && memory_began_verify(m, copy->uuid);
+	}
+	lost_report(profile, s);
+}
 
 static void note_machine(struct catalog *c, const struct sight *s, const struct memory *m)
 {
@@ -30,6 +44,7 @@ static void note_machine(struct catalog *c, const struct sight *s, const struct 
 	strcpy(own->profile.host, s->host);
 	own->profile.usage = s->usage;
 	own->profile.snapshot_failed = s->now < m->snapshot_failed_until;
+	note_copies(&own->profile, s, m);
 }
 
 static enum own own_state(const struct sight_copy *copy)
@@ -131,7 +146,7 @@ static bool is_given_up(const struct catalog *c, const struct sight *s, const st
 	u64 ms = memory_bad_ms(m, s, v, p);
 
 	if (p->seen == SEEN_ABSENT && p->own != OWN_WORKS && sight_hears(s, p->machine) &&
-	    machine_unfit(s, c, p->machine, 0))
+	    (machine_unfit(s, c, p->machine, 0) || !room_for_rebuild(c, v, p->machine, 0)))
 		return true;
 	return ms && ms >= catalog_replace_after(c);
 }

@@ -49,6 +49,9 @@ enum copy_state {
  * struct sight_copy - a logical volume of this machine, and the member on it
  * @room: the largest size of the volume that fits on it; 0 unless it is up
  * @used: what it takes of the thin pool
+ * @lost_blocks, @first_lost: as in struct lost_blocks; 0 unless it is up
+ * @learner: its node id, if it is up and has no vote yet; else 0
+ * @unreadable: it is down, and its disk gives errors for its superblocks
  * @alone: it is a majority by itself, so no member would notice that it is old.  Also in doubt
  * @hands_over: it has stopped or left, and the module is about to move its device to a client
  * @leaderless: it has been without a leader for a while
@@ -56,6 +59,7 @@ enum copy_state {
  * @wants_to_lead: it names this machine's former node id, and is ready to lead and correct that
  * @leads: it leads, with a majority.  Only then do the fields below count
  * @settled: no change of @group is under way
+ * @verifying, @verified: a comparison of the members runs; the last one has come to its end
  * @lacks_features: the pool was upgraded, but this volume was not
  */
 struct sight_copy {
@@ -63,6 +67,10 @@ struct sight_copy {
 	enum copy_state state;
 	u64 room;
 	u64 used;
+	u32 lost_blocks;
+	u64 first_lost;
+	u32 learner;
+	bool unreadable;
 	bool alone;
 	bool hands_over;
 	bool leaderless;
@@ -70,6 +78,8 @@ struct sight_copy {
 	bool wants_to_lead;
 	bool leads;
 	bool settled;
+	bool verifying;
+	bool verified;
 	bool lacks_features;
 	u64 size;
 	struct sight_group group;

@@ -245,16 +245,38 @@ int order_snapshot_finish(struct catalog *c, const u8 *uuid)
 
 /* ---- deleting ---- */
 
+static bool is_being_cloned(const struct catalog *c, const u8 *uuid)
+{
+	catalog_for_each(r, c, RECORD_VOLUME)
+		if (r->volume.state < VOLUME_READY && volume_is_clone(&r->volume) &&
+		    !memcmp(r->volume.from, uuid, sizeof(r->volume.from)))
+			return true;
+	return false;
+}
+
 int order_snapshot_delete(struct catalog *c, const u8 *uuid)
 {
 	struct pool_snapshot *snap = catalog_snapshot(c, uuid);
 
-	catalog_for_each(r, c, RECORD_VOLUME)
-		if (r->volume.state < VOLUME_READY && volume_is_clone(&r->volume) &&
-		    !memcmp(r->volume.from, uuid, sizeof(r->volume.from)))
-			return -EBUSY;
+	if (is_being_cloned(c, uuid))
+		return -EBUSY;
 	if (snap)
 		snap->state = SNAPSHOT_DELETED;
+	return 0;
+}
+
+int order_snapshot_give_up(struct catalog *c, const struct sight *s, const u8 *uuid, u32 machine)
+{
+	struct pool_snapshot *snap = catalog_snapshot(c, uuid);
+	struct taker *t = snap ? snapshot_taker(snap, machine) : NULL;
+
+	if (!t || snap->state == SNAPSHOT_DELETED)
+		return 0;
+	if (snap->state != SNAPSHOT_GOOD || is_being_cloned(c, uuid))
+		return -EBUSY;
+	if (!has_substitute(snap, s, machine))
+		return -ENODATA;
+	t->take = TAKE_FAILED;
 	return 0;
 }
 
@@ -278,12 +300,13 @@ static void note_own(struct pool_snapshot *snap, const struct sight *s)
 {
 	struct taker *t = snapshot_taker(snap, s->self);
 	const struct sight_snapshot *has = sight_snapshot(s, snap->uuid);
+	enum take unchecked = snap->state == SNAPSHOT_GOOD ? TAKE_ASKED : TAKE_READY;
 
 	/* A suspect one stays, but counts only after another check. */
-	if (has && has->suspect && t && t->take == TAKE_HAS)
-		t->take = TAKE_READY;
+	if (has && has->suspect && t && (t->take == TAKE_HAS || t->take == TAKE_READY))
+		t->take = unchecked;
 	else if (has && !t && snap->nr_takers < ARRAY_SIZE(snap->taker))
-		snap->taker[snap->nr_takers++] = (struct taker){ s->self, TAKE_READY, 0 };
+		snap->taker[snap->nr_takers++] = (struct taker){ s->self, unchecked, 0 };
 	else if (!has && t && s->knows_copies && snap->state != SNAPSHOT_ASKED)
 		taker_remove(snap, t);
 }

@@ -65,6 +65,9 @@ int order_snapshot_finish(struct catalog *c, const u8 *uuid);
 /* -EBUSY: a volume is being made from it */
 int order_snapshot_delete(struct catalog *c, const u8 *uuid);
 
+/* Only @machine frees it.  -EBUSY: as above, or not finished; -ENODATA: no other machine has it */
+int order_snapshot_give_up(struct catalog *c, const struct sight *s, const u8 *uuid, u32 machine);
+
 /* Keep the last @keep of a series up to @newest, and delete the older ones.  These may be many. */
 void order_snapshot_prune(struct catalog *c, const struct pool_snapshot *newest, u32 keep);
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Deleting snapshots, by name or as the oldest of a series. */
+/* Deleting snapshots, by name, on one machine, or as the oldest of a series. */
+#include <errno.h>
 #include <stdio.h>
 
 #include "../lib/clock.h"
@@ -11,14 +12,20 @@
 
 #define FREE_MS		60000
 
+static bool is_to_free(const struct pool_snapshot *snap, const struct taker *t)
+{
+	if (snap->state == SNAPSHOT_DELETED)
+		return t->take != TAKE_ASKED;
+	return snap->state == SNAPSHOT_GOOD && t->take == TAKE_FAILED;
+}
+
 static u32 count_unfreed(const struct pool *p)
 {
 	u32 nr = 0;
 
 	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT)
-		if (r->snapshot.state == SNAPSHOT_DELETED)
-			snapshot_for_each_taker(t, &r->snapshot)
-				nr += t->take != TAKE_ASKED && sight_hears(p->sight, t->machine);
+		snapshot_for_each_taker(t, &r->snapshot)
+			nr += is_to_free(&r->snapshot, t) && sight_hears(p->sight, t->machine);
 	return nr;
 }
 
@@ -47,6 +54,35 @@ static int enter_deletion(struct pool *p, void *arg)
 int snapshot_delete(struct pool *p, struct pool_snapshot *snap)
 {
 	return store_change(p, enter_deletion, snap);
+}
+
+struct giving_up {
+	const struct pool_snapshot *snap;
+	u32 nr;
+	u32 machine;
+};
+
+static int enter_giving_up(struct pool *p, void *arg)
+{
+	const struct giving_up *g = arg;
+
+	for (const struct pool_snapshot *snap = g->snap; snap < g->snap + g->nr; snap++) {
+		int err = order_snapshot_give_up(p->catalog, p->sight, snap->uuid, g->machine);
+
+		if (err == -EBUSY)
+			return fail(REFUSED(IN_USE), "%s/%s@%s is still being taken, or a volume is being made "
+				    "from it; try again later", p->name, snap->volume, snap->name);
+		if (err)
+			return fail(REFUSED(LAST_COPY), "no machine that answers, except %s, has %s/%s@%s. To "
+				    "delete the snapshot, leave out --on", pool_host(p, g->machine), p->name,
+				    snap->volume, snap->name);
+	}
+	return EXIT_OK;
+}
+
+int snapshots_give_up(struct pool *p, const struct pool_snapshot *snap, u32 nr, u32 machine)
+{
+	return store_change(p, enter_giving_up, &(struct giving_up){ snap, nr, machine });
 }
 
 /* @pruned: the records that it has deleted */

@@ -190,7 +190,14 @@ int take_check(struct pool *p, const u8 *uuid)
 		memory_put_off(p->memory, uuid, CHORE_CHECK, now_ms());
 		return thin_set_active(p->thin, lv, false);
 	}
-	ret = thin_set_active(p->thin, lv, false) ?: store_change(p, enter_verdict, &v);
+	ret = thin_set_active(p->thin, lv, false);
+	/* A failed read must not cost a snapshot that was good. */
+	if (!ret && !v.size && v.snap.state == SNAPSHOT_GOOD &&
+	    snapshot_taker(&v.snap, p->self)->take == TAKE_ASKED)
+		return fail(REFUSED(DAMAGED), "%s/%s@%s cannot be read whole here, so it does not count. 'raftblk "
+			    "snapshot delete %s/%s@%s --on %s' frees it", p->name, v.snap.volume, v.snap.name,
+			    p->name, v.snap.volume, v.snap.name, pool_host(p, p->self));
+	ret = ret ?: store_change(p, enter_verdict, &v);
 	if (!ret) {
 		printf("%s/%s@%s: %s\n", p->name, v.snap.volume, v.snap.name,
 		       v.size ? "took it" : "its copy was not at the moment of the pause, so it does not count");

@@ -10,7 +10,9 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
+#include "../module/command.h"
 #include "../module/observe.h"
+#include "../module/volume.h"
 #include "blocks.h"
 #include "chores.h"
 #include "copy.h"
@@ -40,28 +42,25 @@ static int extend(struct pool *p, const struct pool_volume *v)
 		    fail(EXIT_ERROR, "LVM does not list the copy of %s/%s", p->name, v->name);
 }
 
-static int ask_group(struct pool *p, const struct pool_volume *v, struct raftblk_change *c)
+static int grow(struct pool *p, const struct pool_volume *v)
 {
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_RESIZE, .size = v->wanted_size / 512 };
 	struct nl_volume *copy = pool_copy_up(p, v->uuid);
-	int err = ask_change(p->nl, POOLED_GROUP(p->name, v->uuid), c);
+	int err = ask_change(p->nl, POOLED_GROUP(p->name, v->uuid), &c);
 
-	/* The tend beside the last leader may have asked for the same removal. */
-	if (err == -ENOENT && c->kind == RAFTBLK_CHANGE_REMOVE)
-		return EXIT_OK;
-	if (err && c->who && copy)
+	if (err && c.who && copy)
 		return fail(EXIT_ERROR, "%s/%s cannot grow yet, because of its copy on %s: %s", p->name,
-			    v->name, USER_TEXT(copy, c->who), strerror(-err));
+			    v->name, USER_TEXT(copy, c.who), strerror(-err));
 	return pooled_fail(p, v->name, err);
 }
 
-/* The leader checks again that enough voters stay.  Its superblock may have an old number. */
-static int drop_member(struct pool *p, const struct pool_volume *v, u32 id)
+static int begin_verify(struct pool *p, const struct pool_volume *v)
 {
-	return ask_group(p, v, &(struct raftblk_change){
-		.kind = RAFTBLK_CHANGE_REMOVE,
-		.to = id,
-		.copies = p->sight->upgraded ? v->copies : 0,
-	});
+	int err = nl_verify(p->nl, GROUP_OF(pool_copy_up(p, v->uuid)), false, 0);
+
+	if (!err)
+		memory_note_verify(p->memory, v->uuid, now_ms());
+	return pooled_fail(p, v->name, err);
 }
 
 static int free_snapshot(struct pool *p, const u8 *uuid)
@@ -73,7 +72,7 @@ static int free_snapshot(struct pool *p, const u8 *uuid)
 		return EXIT_OK;
 	return copy_remove_lv(p, lv, lv->kind == LV_DRAFT ? "no clone needs this draft" :
 			      snap && snap->state == SNAPSHOT_DELETED ? "the snapshot is deleted" :
-			      "this machine has failed to take the snapshot");
+			      "this machine has failed to take the snapshot, or is to give it up");
 }
 
 static int free_copy(struct pool *p, const u8 *uuid, const struct pool_volume *v)
@@ -130,7 +129,8 @@ static int do_chore(struct pool *p, const struct chore *chore, const struct pool
 	case CHORE_FOLLOW:
 		return devices_end(p, chore->uuid, volume_heir(p->catalog, v, p->self));
 	case CHORE_DROP:
-		return drop_member(p, v, chore->member);
+	case CHORE_GIVE_UP:
+		return pooled_fail(p, v->name, copy_ask_removal(p, v, chore->member, KEEP_BLOCKS));
 	case CHORE_FREE:
 		return free_copy(p, chore->uuid, v);
 	case CHORE_FREE_IF_LEFT:
@@ -151,6 +151,8 @@ static int do_chore(struct pool *p, const struct chore *chore, const struct pool
 		return copy_renew(p, v, &f->refused);
 	case CHORE_EXTEND:
 		return extend(p, v);
+	case CHORE_VERIFY:
+		return begin_verify(p, v);
 	case CHORE_UPGRADE:
 		return pooled_upgrade(p, v);
 	case CHORE_ASK:
@@ -158,8 +160,7 @@ static int do_chore(struct pool *p, const struct chore *chore, const struct pool
 	case CHORE_LEAD:
 		return ask_to_lead(p, chore->uuid);
 	default:
-		return ask_group(p, v, &(struct raftblk_change){ .kind = RAFTBLK_CHANGE_RESIZE,
-								 .size = v->wanted_size / 512 });
+		return grow(p, v);
 	}
 }
 
@@ -171,6 +172,7 @@ static void tell(const struct pool *p, const struct chore *chore, const struct p
 		[CHORE_DETACH] = "it is deleted, so its device is gone",
 		[CHORE_FOLLOW] = "it was rolled back, so it gets a new device",
 		[CHORE_DROP] = "removed a copy that is no longer needed",
+		[CHORE_GIVE_UP] = "gave up its new copy, which would have filled the thin pool",
 		[CHORE_FREE] = "freed its copy",
 		[CHORE_FREE_IF_LEFT] = "freed its copy",
 		[CHORE_FREE_SNAPSHOT] = "freed a snapshot",
@@ -181,6 +183,7 @@ static void tell(const struct pool *p, const struct chore *chore, const struct p
 		[CHORE_RENEW] = "began a new copy in place of the old one",
 		[CHORE_EXTEND] = "enlarged its logical volume",
 		[CHORE_RESIZE] = "it has its new size",
+		[CHORE_VERIFY] = "began to compare its copies, because one is to leave",
 		[CHORE_UPGRADE] = "it is upgraded",
 	};
 
@@ -257,6 +260,8 @@ static void do_chores(struct pool *p, const struct catalog *c, bool for_up, stru
 			memory_fail(p->memory, fail_last, f.refused ? chore->uuid : NULL, now_ms());
 		else if (!for_up)
 			tell(p, chore, c ? catalog_volume(c, chore->uuid) : NULL);
+		if (ret && v && chore->kind != CHORE_START)
+			memory_fail_concerns(p->memory, chore->uuid);
 		/* A copy that stops again and again is started less and less often. */
 		if (ret || chore->kind == CHORE_ASK || chore->kind == CHORE_LEAD ||
 		    (chore->kind == CHORE_START && pool_copy_up(p, chore->uuid)))

@@ -116,19 +116,37 @@ static bool is_stranded(const struct pool *p, const struct pool_volume *v)
 	       (v->state == VOLUME_NEW && v->founder && !sight_hears(p->sight, v->founder));
 }
 
+/* Count the copies of all volumes that the machines have made for which @v still waits. */
+static u32 count_made_by_late(const struct pool *p, const struct pool_volume *v)
+{
+	u32 nr = 0;
+
+	volume_for_each_place(late, v) {
+		if (!late->wanted || late->seen == SEEN_GOOD)
+			continue;
+		catalog_for_each(r, p->catalog, RECORD_VOLUME)
+			nr += or_zero(volume_place(&r->volume, late->machine), own) == OWN_WORKS;
+	}
+	return nr;
+}
+
+/* A machine makes one copy at a time, so its work for other new volumes counts as progress. */
 void pooled_await_copies(struct pool *p, struct pool_volume *v)
 {
+	u32 made = count_made_by_late(p, v);
 	u64 viable_at = now_ms();
 
 	for (u64 moved_at = now_ms(); now_ms() < moved_at + POOL_PATIENCE_MS;) {
 		const struct pool_volume *now = pool_poll_volume(p, v);
+		u32 good = count_good(v), made_before = made;
 
-		if (now && count_good(now) > count_good(v))
-			moved_at = now_ms();
 		if (now)
 			*v = *now;
 		else
 			v->state = VOLUME_DELETED;
+		made = count_made_by_late(p, v);
+		if (count_good(v) > good || made > made_before)
+			moved_at = now_ms();
 		progress_show("making copies", count_good(v), first_copies(v), false);
 		if (!is_stranded(p, v))
 			viable_at = now_ms();

@@ -7,6 +7,8 @@
 #include "../lib/error.h"
 #include "../lib/terminal.h"
 #include "admin.h"
+#include "copy.h"
+#include "lost.h"
 #include "move.h"
 #include "spread.h"
 #include "store.h"
@@ -20,8 +22,10 @@
  * @before: its record before the order
  * @from, @to: of a move.  Otherwise 0, and the volume is to have @copies
  * @may_shed: the user has agreed to fewer copies
+ * @force: and to give up the blocks that only the old copies may have
  * @held: 'balance' has passed over this move
  * @undone: the order was taken back
+ * @verifier: see verifier()
  */
 struct job {
 	struct pool_volume v;
@@ -30,8 +34,10 @@ struct job {
 	u32 to;
 	u32 copies;
 	bool may_shed;
+	bool force;
 	bool held;
 	bool undone;
+	u32 verifier;
 };
 
 /* ---- refusals ---- */
@@ -76,6 +82,10 @@ static int refuse(const struct pool *p, const struct pool_volume *v, struct obst
 		return fail(REFUSED(LAST_COPY), "%s is the last machine with both a copy of %s/%s and its snapshot "
 			    "'%s', and snapshots do not move; first run 'raftblk snapshot delete %s/%s@%s'",
 			    host, pool, name, o.snapshot->name, pool, name, o.snapshot->name);
+	case OBSTACLE_LOST_BLOCKS:
+		return fail(REFUSED(LAST_COPY), "%s/%s keeps its copies, because %s. A copy that goes may still "
+			    "have those blocks. Write them again, or wait until a disk can read them; --force "
+			    "gives them up", pool, name, LOST_TEXT(p, v, o.machine));
 	case OBSTACLE_NO_COPY:
 		return fail(REFUSED(NOT_FOUND), "%s has no copy of %s/%s; 'raftblk status %s' shows where they are",
 			    host, pool, name, pool);
@@ -104,8 +114,8 @@ static int enter_order(struct pool *p, void *arg)
 		return refuse(p, v, (struct obstacle){ .kind = OBSTACLE_CHANGING });
 	if (j->copies != v->copies)
 		j->before = *v;
-	ret = refuse(p, v, j->to ? order_move(p->catalog, p->sight, v, j->from, j->to) :
-				   order_copies(p->catalog, p->sight, v, j->copies));
+	ret = refuse(p, v, j->to ? order_move(p->catalog, p->sight, v, j->from, j->to, j->force) :
+				   order_copies(p->catalog, p->sight, v, j->copies, j->force));
 	j->v = *v;
 	return ret;
 }
@@ -157,13 +167,23 @@ static bool is_overruled(const struct job *j)
 	return j->v.copies != j->copies;
 }
 
+/* Return the machine that compares the copies of @v before some leave, or 0. */
+static u32 verifier(const struct pool *p, const struct pool_volume *v)
+{
+	volume_for_each_place(place, v)
+		if (or_zero(catalog_machine(p->catalog, place->machine), profile.verifying) &&
+		    sight_hears(p->sight, place->machine))
+			return place->machine;
+	return 0;
+}
+
 /* While tend has not chosen the next machine, all that are fit may be busy with other volumes. */
 static bool is_copying(const struct pool *p, const struct pool_volume *v)
 {
 	volume_for_each_place(place, v)
 		if (place->wanted && !seen_votes(place->seen))
 			return place->seen == SEEN_ARRIVING && volume_is_led(p->sight, v);
-	return volume_count_wanted(v) < v->copies && pool_is_copying(p);
+	return volume_count_wanted(v) < v->copies ? pool_is_copying(p) : verifier(p, v);
 }
 
 static void tell_news(const struct pool *p, const struct pool_volume *old,
@@ -180,6 +200,16 @@ static void tell_news(const struct pool *p, const struct pool_volume *old,
 	}
 }
 
+static void tell_verifier(const struct pool *p, struct job *j)
+{
+	if (j->verifier || !j->may_shed || !verifier(p, &j->v))
+		return;
+	j->verifier = verifier(p, &j->v);
+	progress_end();
+	fprintf(stderr, "%s reads all copies before one leaves; 'raftblk status %s/%s' there shows how far "
+		"it is\n", pool_host(p, j->verifier), p->name, j->v.name);
+}
+
 /* Return false if the catalog cannot be read. */
 static bool poll_job(struct pool *p, struct job *j)
 {
@@ -191,6 +221,7 @@ static bool poll_job(struct pool *p, struct job *j)
 	if (v) {
 		tell_news(p, &j->v, v);
 		j->v = *v;
+		tell_verifier(p, j);
 	} else {
 		j->v.state = VOLUME_DELETED;
 	}
@@ -215,6 +246,18 @@ static void await_reports(struct pool *p, struct job *j)
 		poll_job(p, j);
 }
 
+/* Let all copies go that are not wanted.  A failure shows as a job that does not get on. */
+static void give_up_blocks(struct pool *p, const struct pool_volume *v)
+{
+	struct raftblk_config config;
+
+	if (ask_members_of(p->nl, POOLED_GROUP(p->name, v->uuid), &config))
+		return;
+	for (const struct raftblk_member *m = config.member; m < config.member + config.nr; m++)
+		if (volume_place(v, m->machine) && !volume_wants(v, m->machine))
+			copy_ask_removal(p, v, m->id, GIVE_UP_BLOCKS);
+}
+
 /* Return true if the order was carried out. */
 static bool await_job(struct pool *p, struct job *j)
 {
@@ -223,6 +266,11 @@ static bool await_job(struct pool *p, struct job *j)
 
 	while (least && j->v.state == VOLUME_READY && !is_overruled(j) &&
 	       now_ms() < moved_at + POOL_PATIENCE_MS) {
+		if (lost_keeps_copy(p->sight, p->catalog, &j->v)) {
+			if (!j->force)
+				break;
+			give_up_blocks(p, &j->v);
+		}
 		progress_show(j->v.name, all - least, all, false);
 		if (poll_job(p, j) && (steps_left(&j->v) < least || is_copying(p, &j->v)))
 			moved_at = now_ms();
@@ -247,24 +295,34 @@ static const char *outcome(const struct job *j)
 static int give_up(struct pool *p, struct job *j)
 {
 	int code = is_overruled(j) ? EXIT_ERROR : EXIT_TIMEOUT;
+	void (*tell)(const struct pool *p, u32 machine) =
+		is_overruled(j) ? pool_tell_known_trouble : pool_tell_trouble;
 
 	if (j->v.state != VOLUME_READY)
 		return fail(REFUSED(NOT_FOUND), "%s/%s was deleted or rolled back meanwhile", p->name, j->v.name);
+	/* The order stays.  The new copy may have blocks that a failing disk has lost since. */
+	if (!j->force && lost_keeps_copy(p->sight, p->catalog, &j->v))
+		return pooled_refuse_kept(p, &j->v);
 	if ((j->to || j->copies != j->before.copies) && store_change(p, enter_undo, j))
 		j->undone = false;
 	fail(code, "%s/%s: the change has not succeeded. %s; see 'raftblk status %s'", p->name, j->v.name,
 	     outcome(j), p->name);
 	if (j->to)
-		pool_tell_trouble(p, j->to);
+		tell(p, j->to);
 	volume_for_each_place(place, &j->v)
 		if (place->wanted && place->machine != j->to && !place_is_good(p->sight, place))
-			pool_tell_trouble(p, place->machine);
+			tell(p, place->machine);
 	return code;
 }
 
 /* Say what has not followed the copies. */
 static void tell_left_behind(const struct pool *p, const struct job *j)
 {
+	const struct place *lacking = lost_by_all(p->sight, p->catalog, &j->v);
+
+	if (lacking)
+		fprintf(stderr, "Warning: %s. Reading them fails until they are written again.\n",
+			LOST_TEXT(p, &j->v, lacking->machine));
 	sight_for_each_machine(m, p->sight) {
 		bool had = volume_wants(&j->before, m->id), has = volume_wants(&j->v, m->id);
 
@@ -294,9 +352,13 @@ static int confirm_fewer(const struct pool *p, const struct job *j, confirm_fn *
 	return confirm(warning, "volume", j->v.name);
 }
 
-int pooled_set_copies(struct pool *p, const struct pool_volume *v, u32 copies, confirm_fn *confirm)
+int pooled_set_copies(struct pool *p, const struct pool_volume *v, u32 copies, bool force,
+		      confirm_fn *confirm)
 {
-	struct job j = { .v = *v, .before = *v, .copies = copies, .may_shed = copies < v->copies };
+	struct job j = {
+		.v = *v, .before = *v, .copies = copies, .may_shed = copies < v->copies,
+		.force = force,
+	};
 	int ret = copies == v->copies ? EXIT_OK : prepare_order(p, &j);
 
 	if (!ret && j.may_shed)
@@ -316,15 +378,36 @@ int pooled_set_copies(struct pool *p, const struct pool_volume *v, u32 copies, c
 
 /* ---- balance ---- */
 
-int pooled_move(struct pool *p, const struct pool_volume *v, u32 from, u32 to, bool dry_run)
+int pooled_move(struct pool *p, const struct pool_volume *v, u32 from, u32 to, bool force,
+		bool dry_run)
 {
-	struct job j = { .v = *v, .from = from, .to = to };
+	struct job j = { .v = *v, .from = from, .to = to, .force = force };
 	int ret = dry_run ? enter_order(p, &j) :
 		  prepare_order(p, &j) ?: store_change(p, enter_order, &j) ?: finish_job(p, &j);
 
+	if (!ret && dry_run && !force && lost_keeps_copy(p->sight, p->catalog, &j.v))
+		return pooled_refuse_kept(p, &j.v);
 	if (!ret)
 		printf("%s/%s %s a copy on %s, and none on %s\n", p->name, v->name,
 		       dry_run ? "would have" : "has", pool_host(p, to), pool_host(p, from));
+	return ret;
+}
+
+int pooled_give_up_blocks(struct pool *p, const struct pool_volume *v, bool dry_run)
+{
+	struct job j = { .v = *v, .before = *v, .copies = v->copies, .force = true };
+	const struct place *kept = lost_keeps_copy(p->sight, p->catalog, v);
+	int ret;
+
+	if (!kept) {
+		printf("%s/%s keeps no old copy for its lost blocks, so there is nothing to force\n",
+		       p->name, v->name);
+		return EXIT_OK;
+	}
+	ret = dry_run ? EXIT_OK : finish_job(p, &j);
+	if (!ret)
+		printf("%s/%s %s no copy on %s\n", p->name, v->name, dry_run ? "would have" : "has",
+		       pool_host(p, kept->machine));
 	return ret;
 }
 
@@ -334,7 +417,8 @@ static int await_earlier_moves(struct pool *p)
 	catalog_for_each(r, p->catalog, RECORD_VOLUME) {
 		struct job j = { .v = r->volume, .before = r->volume, .copies = r->volume.copies };
 
-		if (!volume_is_moving(p->catalog, p->sight, &j.v))
+		if (!volume_is_moving(p->catalog, p->sight, &j.v) ||
+		    lost_keeps_copy(p->sight, p->catalog, &j.v))
 			continue;
 		fprintf(stderr, "%s/%s: waiting for a move that has begun earlier\n", p->name, j.v.name);
 		if (!await_job(p, &j))
@@ -347,7 +431,8 @@ static void tell_held(const struct pool *p, const struct pool_volume *v, u32 fro
 {
 	printf("%s/%s stays on %s, because %s\n", p->name, v->name, pool_host(p, from),
 	       copy_has_snapshots(p->catalog, v, from) ? "it has snapshots there" :
-							 "not all its copies are good");
+	       lost_by_all(p->sight, p->catalog, v) ? "it has lost blocks" :
+						      "not all its copies are good");
 }
 
 /* A run may take days, so the copy may have got a snapshot since the plan. */

@@ -68,9 +68,10 @@ static int await_size(struct pool *p, struct pool_volume *v, u64 size)
 		return EXIT_OK;
 	fail(0, "%s/%s has not grown yet. It will do so by itself when all its copies have room:", p->name,
 	     v->name);
+	/* If a machine is away, the others have had no time yet. */
 	volume_for_each_place(place, v)
 		if (!is_ready_to_grow(place))
-			pool_tell_trouble(p, place->machine);
+			(away ? pool_tell_known_trouble : pool_tell_trouble)(p, place->machine);
 	return EXIT_TIMEOUT;
 }
 

@@ -142,13 +142,13 @@ static void test_fewer(void)
 	v = create(5, ANY);
 	for (u32 id = 1; id <= 3; id++)
 		goes_away(id, HOUR);
-	check(order_copies(&c, &s, v, 2).kind == OBSTACLE_BAD_COPY, "a minority gives up no copies");
+	check(order_copies(&c, &s, v, 2, false).kind == OBSTACLE_BAD_COPY, "a minority gives up no copies");
 	s.machine[2].away = false;
-	check(order_copies(&c, &s, v, 4).kind == OBSTACLE_BAD_COPY && volume_count_wanted(v) == 5,
+	check(order_copies(&c, &s, v, 4, false).kind == OBSTACLE_BAD_COPY && volume_count_wanted(v) == 5,
 	      "no bad copy may stay, and a refusal changes nothing");
 	volume_user_add(v, 1);
 	volume_user_add(v, 3);
-	check(!order_copies(&c, &s, v, 2).kind && volume_wants(v, 3) && volume_wants(v, 5),
+	check(!order_copies(&c, &s, v, 2, false).kind && volume_wants(v, 3) && volume_wants(v, 5),
 	      "bad copies go first, then the fullest that is not attached");
 	for (u32 i = 0; i < three.nr; i++)
 		three.member[i].flags = RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW;
@@ -163,7 +163,7 @@ static void test_leaving(void)
 
 	begin(4);
 	v = create(3, ON(1, 2, 3));
-	order_move(&c, &s, v, 1, 4);
+	order_move(&c, &s, v, 1, 4, false);
 	check(volume_is_moving(&c, &s, v), "balance waits for an earlier move");
 	volume_place(v, 4)->seen = SEEN_WAITING;
 	check(!volume_is_moving(&c, &s, v), "but not for a copy that waits for a writer");
@@ -227,8 +227,74 @@ static void test_spread(void)
 	      !balance(), "a full thin pool gives data away, although the promises are even");
 }
 
+static struct memory memory;
+
+static u64 bad_after(struct pool_volume *v, enum seen seen, u64 ms)
+{
+	v->place[0].seen = seen;
+	memory_watch(&memory, &s, &c);
+	s.now += ms;
+	memory_watch(&memory, &s, &c);
+	return memory_bad_ms(&memory, &s, v, &v->place[0]);
+}
+
+static void test_stops_again(void)
+{
+	struct pool_volume *v;
+
+	begin(4);
+	s.now = HOUR;
+	v = create(3, ANY);
+	bad_after(v, SEEN_BAD, 120000);
+	bad_after(v, SEEN_GOOD, 5000);
+	check(bad_after(v, SEEN_BAD, 120000) == 240000, "a short good time resets no outage");
+	bad_after(v, SEEN_GOOD, HOUR / 6);
+	check(bad_after(v, SEEN_BAD, 1000) == 1000, "ten good minutes do");
+
+	memory_fail(&memory, "its leader does not answer", NULL, s.now);
+	memory_fail_concerns(&memory, v->uuid);
+	memory_watch(&memory, &s, &c);
+	check(memory.error[0], "an error about a volume lasts");
+	c.nr--;
+	memory_watch(&memory, &s, &c);
+	check(!memory.error[0], "but ends with the volume");
+}
+
+static void lose_block(const struct pool_volume *v, u32 machine)
+{
+	struct lost_blocks *lost = catalog_machine(&c, machine)->profile.lost;
+
+	memcpy(lost->volume, v->uuid, sizeof(lost->volume));
+	lost->nr = 1;
+}
+
+static void test_lost_blocks(void)
+{
+	struct pool_volume *v, before;
+
+	begin(4);
+	v = create(3, ON(1, 2, 3));
+	lose_block(v, 1);
+	lose_block(v, 3);
+	before = *v;
+	check(!order_copies(&c, &s, v, 1, false).kind && volume_wants(v, 2),
+	      "the copy that has all blocks stays");
+	*v = before;
+	lose_block(v, 2);
+	check(order_copies(&c, &s, v, 2, false).kind == OBSTACLE_LOST_BLOCKS &&
+	      order_move(&c, &s, v, 1, 4, false).kind == OBSTACLE_LOST_BLOCKS &&
+	      !memcmp(v, &before, sizeof(before)), "no copy goes if all have lost blocks");
+	check(!order_copies(&c, &s, v, 4, false).kind, "but one more may come");
+	*v = before;
+	check(!order_move(&c, &s, v, 1, 4, true).kind, "--force lets one go");
+	catalog_machine(&c, 4)->profile.disk_fails = true;
+	check(machine_unfit_for(&s, &c, 4, &before), "a machine whose disk fails gets no copy");
+}
+
 void test_placement(void)
 {
+	test_stops_again();
+	test_lost_blocks();
 	test_create();
 	test_storm();
 	test_slow_begin();

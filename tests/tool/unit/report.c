@@ -463,8 +463,29 @@ static void test_service(void)
 	says("a lost machine does not hide a lost service", "tank DEGRADED", "the service runs nowhere");
 }
 
+static void test_own_work(void)
+{
+	begin(4);
+	machine(2)->profile.lost[0] = (struct lost_blocks){ { 0xab, db->uuid[1] }, 2, 8192 };
+	says("another machine has lost blocks", "tank DEGRADED: db: the copy on n2 has lost 2 blocks of "
+	     "4 KiB, from byte 8192 on", "!--force");
+
+	begin(4);
+	machine(4)->profile.disk_fails = true;
+	says("a disk fails below a machine without copies", "tank DEGRADED: the disk below the thin pool "
+	     "of n4 gives errors", "--drain n4");
+
+	begin(3);
+	db->used = 60 * GIB;
+	machine(3)->space.data = 40;
+	*volume_place(db, 3) = (struct place){ 3, true, false, SEEN_BAD, .own = OWN_NONE };
+	says("a rebuild does not fit", "tank DEGRADED: ", "no room to build this copy again", "lvextend",
+	     "!by itself");
+}
+
 void test_report(void)
 {
+	test_own_work();
 	test_well();
 	test_away();
 	test_lost_disk();

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Orders of events that chance hardly reaches.  Each begins in a pool that is well, if it can. */
+#include "snapshots.h"
+
+#define SETTLE_MS	(300 * SECOND)
+#define BUSY_CREATES	3
+
+/* Any volume that is ready, or NULL. */
+struct volume *story_volume(void)
+{
+	struct volume *v = &w.volume[rnd(w.nr_volumes ?: 1)];
+
+	return v->was_ready && !v->deleted && !v->orphan ? v : NULL;
+}
+
+/* One machine makes all new volumes, and its LVM needs 50 s for each. */
+void story_busy_machine(void)
+{
+	struct node *on = any_machine();
+	u32 nr = 0;
+
+	for_each_machine(n)
+		nr += n->runs;
+	if (nr < BUSY_CREATES || w.nr_volumes + BUSY_CREATES > CREATES || is_drained(&stored, on->id))
+		return;
+	nr = 0;
+	w.lvcreate_ms = 50 * SECOND;
+	for_each_machine(n)
+		await_command(n);
+	for_each_machine(n)
+		if (n->runs && nr++ < BUSY_CREATES)
+			command_create_on(n, 2 * CREATES + nr, on);
+	nr = 0;
+	for_each_machine(n)
+		if (n->runs && nr++ < BUSY_CREATES && await_command(n))
+			wrong("'%s' gives up while its machine makes other volumes", n->command.line);
+	w.lvcreate_ms = 0;
+	count.busy_creates++;
+}
+
+/* The user accepts a suspect snapshot as it is, and its disk cannot read it for a while. */
+void story_accepted_snapshot(void)
+{
+	struct node *n = any_machine();
+
+	for_each_snapshot(s) {
+		struct replica *image = &n->image[s->nr];
+
+		if (!image->counts || image->spoilt || s->deleted || s->orphan)
+			continue;
+		image->lv->suspicion = SUSPECT_FAILED;
+		image->spoilt = true;
+		run_for(SETTLE_MS);
+		image->lv->suspicion = SUSPECT_NONE;
+		run_for(SETTLE_MS);
+		image->spoilt = false;
+		count.images_accepted++;
+		return;
+	}
+}
+
+/* Before the upgrade: a new copy waits for a writer, and then another copy is to leave instead. */
+void story_other_writer(struct node *admin)
+{
+	struct volume *v = story_volume();
+	struct node *writer;
+
+	if (!v || v->upgraded || v->group.nr < 2)
+		return;
+	writer = node_of(v->group.member[0].machine);
+	await_command(writer);
+	command_attach(writer, v);
+	await_command(writer);
+	writer->device[v->nr].open = writer->device[v->nr].minor;
+	await_command(admin);
+	command_drain(admin, writer, true);
+	await_command(admin);
+	command_drain(admin, writer, false);
+	await_command(admin);
+	command_drain(admin, node_of(v->group.member[1].machine), true);
+	await_command(admin);
+}
