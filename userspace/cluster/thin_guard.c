@@ -95,6 +95,9 @@ void thin_guard_look(struct nl *nl, struct nl_volume *vol)
 	health = health_for_member(vol->path);
 	if (health == THIN_HEALTHY || health == THIN_UNKNOWN)
 		return;
+	/* The module of 0.3 cannot stop a member.  Status warns, see pool/suspect.h. */
+	if (health == THIN_NOT_ZEROING && vol->has.pool && !nl->takes_changes)
+		return;
 	if (nl_suspect(nl, GROUP_OF(vol)))
 		fail(0, "%s cannot be stopped: %s", vol->path, nl->error);
 	else if (!observe_error(vol))

@@ -154,6 +154,8 @@ struct pool_verdict judge_pool(const struct pool_facts *facts, finding_fn *found
 	struct judge j = { facts->pool, found, arg, { .cause = RAFTBLK_CAUSE_NONE } };
 	const struct thin *thin = j.pool->thin;
 
+	if (facts->suspect_at_restart)
+		judge_before_restart(&j);
 	if (facts->unread)
 		judge_without_catalog(&j, facts->unread);
 	else

@@ -15,6 +15,7 @@
  * @pool: its root and the volumes in @pool->up have their cause, see status_complete()
  * @unread: why the catalog could not be read, as -errno; then it is empty
  * @tended: tend runs on this machine
+ * @suspect_at_restart: see suspect_is_deferred()
  * @holder: the machine or client that keeps others from changing the catalog, or 0
  * @deviceless: the volumes that are attached here, but have no device
  */
@@ -22,6 +23,7 @@ struct pool_facts {
 	const struct pool *pool;
 	int unread;
 	bool tended;
+	bool suspect_at_restart;
 	u32 holder;
 	u32 nr_deviceless;
 	char deviceless[SIGHT_COPIES][RAFTBLK_NAME_LEN];

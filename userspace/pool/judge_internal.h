@@ -51,6 +51,11 @@ bool judge_no_replacing(struct finding *f);
 /* Can a machine take another copy of @v, at least after its present rebuilds? */
 bool judge_has_spare(const struct pool *pool, const struct pool_volume *v);
 
+/* judge_restart.c */
+
+/* Warn that this machine's copies become suspect at its restart, and say how to avoid that. */
+void judge_before_restart(struct judge *j);
+
 /* judge_room.c */
 
 void judge_room(struct judge *j, const struct pool_machine *m);

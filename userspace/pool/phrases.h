@@ -72,6 +72,10 @@
 	X(THIN_BROKEN, "the thin pool of {hosts} has failed, or is read-only") \
 	X(THIN_MISSING, "{hosts} has no thin pool that is active") \
 	X(THIN_UNKNOWN, "LVM on {hosts} does not answer, or has no thin pool that is active") \
+	X(THIN_NOT_ZEROING, "the thin pool of {hosts} does not zero new blocks") \
+	X(THIN_REPAIRED, "the thin pool of {hosts} was repaired") \
+	X(SUSPECT_AT_RESTART, ", so its copies may have wrong blocks, and become suspect when " \
+	  "{hosts} restarts") \
 	X(VG_LACKS_DISK, "the volume group of {hosts} lacks a disk") \
 	X(THIN_PARTIAL, ", which has a part of the thin pool") \
 	X(VG_FULL, "the volume group of {hosts} has no room in its metadata for more copies") \
@@ -160,7 +164,8 @@
 	X(REMOVE_FOUND, "if nobody needs the found data, run 'lvremove {vg}/{found}{filter}' " \
 	  "on {hosts}") \
 	X(LIST_THIN, "'lvs {vg}{filter}' on {hosts} shows the logical volumes of others") \
-	X(TRIM, "'fstrim' in the volumes may free space too") \
+	X(TRIM, "'fstrim' in the volumes may free space too, see \"A copy that is too large\" " \
+	  "in pool.md") \
 	X(DELETE_VOLUMES, "delete volumes that nobody needs") \
 	X(INSTALL_THIN_TOOLS, "install the package thin-provisioning-tools on {hosts}") \
 	/* As in pool.md.  On Debian 12, neither the repair nor LVM's check clears needs_check. */ \
@@ -171,6 +176,11 @@
 	  "'raftblk up {pool}'; or give it up with 'raftblk balance {pool} --drain {hosts}'") \
 	X(ACTIVATE_THIN, "check 'pvs' and 'lvs' on {hosts}, and then run 'raftblk up {pool}' there; " \
 	  "if LVM asks for a repair, follow \"A thin pool that has failed\" in pool.md") \
+	X(ZERO_THIN, "run 'lvchange --zero y {vg}/{thin}' on {hosts}") \
+	X(REWRITE_COPIES, "for each volume with a copy on {hosts} and a good one on a machine " \
+	  "OTHER, run 'raftblk transfer {pool}/NAME OTHER' and 'raftblk verify {pool}/NAME " \
+	  "--rewrite {hosts}' on OTHER") \
+	X(REMOVE_OLD_METADATA, "then run 'lvremove {vg}/{thin}_meta{amount}' on {hosts}") \
 	X(RECONNECT_DISK, "if the disk can be mended, connect it and restart {hosts}") \
 	X(SAVE_FIRST, "if it is lost, first save or delete the {count} {volume or snapshot that " \
 	  "needs|volumes or snapshots that need} {hosts}, and then ask again") \

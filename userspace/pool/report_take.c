@@ -13,6 +13,7 @@
 #include "presence.h"
 #include "report.h"
 #include "store.h"
+#include "suspect.h"
 
 #define HOLD_MS	2000
 #define POLL_MS	50
@@ -63,6 +64,7 @@ static void take(struct report *r, bool thorough)
 	/* A record is there before its logical volume, so this order finds no new one astray. */
 	if (thorough && may_ask_lvm(p))
 		thin_peek(p->thin, p->uuid, p->root->path);
+	r->facts.suspect_at_restart = suspect_is_deferred(p);
 	r->facts.unread = read_catalog(p);
 	/* That may have taken seconds, and the catalog may know of a machine that has just died. */
 	if (!r->facts.unread && !pool_look_at_root(p))

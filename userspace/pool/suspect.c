@@ -6,6 +6,8 @@
 #include "../lib/error.h"
 #include "../lib/file.h"
 #include "../module/command.h"
+#include "../module/features.h"
+#include "../module/volume.h"
 #include "suspect.h"
 
 #define STAMP_PATH	100
@@ -35,7 +37,22 @@ static int tag(struct pool *p, const struct lv *lv, enum suspicion why)
 	return ret;
 }
 
-int suspect_tag_all(struct pool *p)
+bool suspect_is_deferred(struct pool *p)
+{
+	enum suspicion why = p->thin->suspicion;
+
+	if ((why != SUSPECT_REPAIRED && why != SUSPECT_NOT_ZEROED) ||
+	    features_of_module() & RAFTBLK_FEATURE_DEVICES)
+		return false;
+	if (!p->up && pool_look_at_volumes(p))
+		return true;
+	list_for_each(vol, p->up)
+		if (pool_has(p, vol) && !member_is_client(vol))
+			return true;
+	return false;
+}
+
+static int tag_all(struct pool *p)
 {
 	struct thin *t = p->thin;
 	int ret = EXIT_OK;
@@ -46,6 +63,14 @@ int suspect_tag_all(struct pool *p)
 		ret = tag(p, &t->snapshot[i], t->suspicion);
 	if (!ret && t->old_metadata.path[0])
 		ret = thin_note_repair(t);
+	return ret;
+}
+
+int suspect_tag_all(struct pool *p)
+{
+	const struct thin *t = p->thin;
+	int ret = suspect_is_deferred(p) ? EXIT_OK : tag_all(p);
+
 	if (!ret && t->suspicion == SUSPECT_NOT_ZEROED)
 		ret = fail(REFUSED(DAMAGED), THIN_NOT_ZEROING_TEXT, t->name, t->name);
 	return ret;

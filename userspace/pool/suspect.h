@@ -11,6 +11,12 @@
 /* Why is @lv not to be believed?  Return NULL, or words that follow "because". */
 const char *suspect_reason(const struct thin *t, const struct lv *lv);
 
+/*
+ * Release 0.3 runs copies in a thin pool that was repaired or does not zero.  While its module
+ * still runs such copies, nothing is tagged, and status warns of the restart.
+ */
+bool suspect_is_deferred(struct pool *p);
+
 /* If the thin pool has failed, was repaired or does not zero new blocks, tag all that is in it. */
 int suspect_tag_all(struct pool *p);
 

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "../disk/device.h"
 #include "../disk/layout.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
@@ -151,7 +152,15 @@ void thin_peek(struct thin *t, const u8 *pool, const char *root)
 	if (lvm_group_of(root, &vg))
 		lvm_peek(&l, &vg);
 	take_listing(t, pool, &l);
-	t->suspicion = SUSPECT_NONE;
+	/* This listing has no states.  A copy's table tells of zeroing, and waits for no disk. */
+	t->suspicion = t->old_metadata.path[0] ? SUSPECT_REPAIRED : SUSPECT_NONE;
+	for (const struct lv *lv = t->lv; lv < t->lv + t->nr; lv++) {
+		if (!lv->active)
+			continue;
+		if (!device_is_thin(lv->path) && device_is_in_thin_pool(lv->path))
+			t->suspicion = SUSPECT_NOT_ZEROED;
+		break;
+	}
 }
 
 static const struct lv *find(const struct lv *list, u32 nr, const u8 *uuid)

@@ -44,7 +44,7 @@ struct thin {
 /* Ask LVM, unless its last answer is recent and has not been made void.  @root: its device */
 int thin_refresh(struct thin *t, const u8 *pool, const char *root);
 
-/* Only the names and tags, if LVM gives them at once.  Otherwise @t lists nothing. */
+/* Only the names, tags and suspicion, if LVM answers at once.  Otherwise @t lists nothing. */
 void thin_peek(struct thin *t, const u8 *pool, const char *root);
 
 const struct lv *thin_find(const struct thin *t, const u8 *uuid);
