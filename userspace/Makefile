@@ -98,6 +98,7 @@ install: all
 	install -D -m 755 dist/fence_raftblk $(DESTDIR)$(FENCEDIR)/fence_raftblk
 	install -D -m 644 dist/fence_raftblk.8 $(DESTDIR)$(MANDIR)/man8/fence_raftblk.8
 	install -D -m 755 dist/nvme-export $(DESTDIR)$(LIBEXECDIR)/nvme-export
+	install -D -m 755 dist/late-units $(DESTDIR)$(LIBEXECDIR)/late-units
 	install -D -m 644 dist/80raftblk $(DESTDIR)$(APTDIR)/80raftblk
 	install -d $(DESTDIR)$(UDEVDIR) $(DESTDIR)$(UNITDIR) $(DESTDIR)$(GENDIR)
 	sed 's|@SBINDIR@|$(SBINDIR)|g; s|@UNITDIR@|$(UNITDIR)|g' dist/systemd/raftblk-generator.in \
@@ -108,7 +109,7 @@ install: all
 		sed 's|@SBINDIR@|$(SBINDIR)|g; s|@LIBEXECDIR@|$(LIBEXECDIR)|g' $$unit \
 			> $(DESTDIR)$(UNITDIR)/$$(basename $$unit .in); \
 	done
-	install -m 644 dist/systemd/*.timer $(DESTDIR)$(UNITDIR)
+	install -m 644 dist/systemd/*.timer dist/systemd/*.target $(DESTDIR)$(UNITDIR)
 
 clean:
 	rm -rf $(OUT)

@@ -21,12 +21,14 @@ complete()	# complete DIR PREFIX UDEV UNITS
 		"$4/raftblk-lvm@.service" "$4/raftblk-members.service" "$4/raftblk-client@.service" \
 		"$4/raftblk-tend@.service" "$4/raftblk-backup@.service" "$4/raftblk-backup@.timer" \
 		"$4/raftblk-nvme@.service" "$2/libexec/raftblk/nvme-export" \
+		"$4/raftblk-late.service" "$4/raftblk-late@.target" "$4/raftblk-retry@.service" \
+		"$2/libexec/raftblk/late-units" \
 		/usr/lib/ocf/resource.d/raftblk/volume /etc/apt/apt.conf.d/80raftblk \
 		/usr/sbin/fence_raftblk "$2/share/man/man8/fence_raftblk.8" \
 		"$4-generators/raftblk-generator"; do
 		[ -s "$1$file" ] || { echo "no $file"; return 1; }
 	done
-	[ "$(find "$1" -type f | wc -l)" -eq 25 ] || { find "$1" -type f; return 1; }
+	[ "$(find "$1" -type f | wc -l)" -eq 29 ] || { find "$1" -type f; return 1; }
 	[ -x "$1$2/sbin/raftblk" ] && ! grep -r '@[A-Z]*@' "$1$3" "$1$4" &&
 		grep -q "IMPORT{program}=\"$2/sbin/raftblk probe " "$1$3/60-raftblk.rules" &&
 		grep -q "^ExecStart=$2/sbin/raftblk up " "$1$4/raftblk@.service" &&

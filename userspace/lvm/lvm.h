@@ -10,9 +10,15 @@
 
 #include "lv.h"
 
+/*
+ * For advice while volumes may wait.  The module keeps LVM from hanging at a volume, but not at a
+ * layer on it, and not before release 0.5.  udev gives such layers a link in /dev/disk/on-volume.
+ */
+#define LVM_FILTER	" --config devices/filter=\\\"r/raftblk\\|on-volume/\\\""
+
 #define THIN_NOT_ZEROING_TEXT \
 	"the thin pool %s does not zero new blocks, so a volume could show the data of another one; " \
-	"run 'lvchange --zero y %s'"
+	"run 'lvchange --zero y %s" LVM_FILTER "'"
 
 /* A physical volume that is present */
 struct pv {

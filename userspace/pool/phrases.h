@@ -17,9 +17,6 @@
 #ifndef RAFTBLK_TOOL_PHRASES_H
 #define RAFTBLK_TOOL_PHRASES_H
 
-/* LVM reads all disks, and would wait for a volume that waits for room. */
-#define LVM_FILTER	" --config devices/filter=\\\"r/raftblk/\\\""
-
 #define POOL_CONDITIONS(X) \
 	/* this machine */ \
 	X(AS_GROUP, "{why}") \
