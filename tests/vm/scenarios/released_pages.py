@@ -7,12 +7,13 @@ import shutil
 from rblab.release import page, releases
 
 import _pool
+import _room
 from _common import each, expect
 from _images import Content, reads
 from _page import follow, scaled
 from _pool import POOL, attach, copies, create, link
 from _release import all_ok
-from _shards import logical_volumes
+from _shards import GROUP, logical_volumes
 from _snapshots import listed, snapshot
 
 LAB = {'nodes': 4, 'disk': '512M', 'mem': 320, 'slow': 4}
@@ -83,6 +84,23 @@ def backups_of_0_3(lab, follow_released):
     n2.raftblk('delete', f'{POOL}/vol0', '--yes', timeout=300)
 
 
+def full_thin_pool(lab, follow_released):
+    """Two of three thin pools are full, and a writer waits where the page's line is typed."""
+    n1, _, n3, _ = lab
+    lab.allow(*_room.SAYS)
+    device = attach(n1, 'logs')
+    each([n1, n3], _room.add_thin, 'filler')
+    each([n1, n3], _room.fill_up)
+    writer = n1.spawn(f'set -e; exec 3<>{device}; until [ -e /tmp/enough ]; do '
+                      f'dd if=/dev/urandom of={device} bs=1M seek=12 count=2 oflag=direct; done')
+    _room.await_status(n1, r'n1 \(stopped\)', r'n3 \(stopped\)')
+    follow_released('pool.md', 'A full thin pool')
+    n1.run('touch /tmp/enough')
+    writer.wait(40 * lab.patience(), check=True)
+    for node in n1, n3:
+        node.run(f'DM_DISABLE_UDEV=1 lvm lvremove --yes {GROUP}/filler', timeout=120)
+
+
 def run(lab, version=releases.LAST.version):
     n1, n2, n3, n4 = lab
     follow_released = functools.partial(follow_release, lab, releases.BY_VERSION[version])
@@ -104,6 +122,6 @@ def run(lab, version=releases.LAST.version):
     content.write(n3, 100, 100)
     if version == '0.3':
         follow_released('pool.md', 'Full metadata')
-    follow_released('pool.md', 'A full thin pool')
+    full_thin_pool(lab, follow_released)
     all_ok([n1, n3, n4], POOL)
     reads(n1, content.about(), attach(n1, 'logs'))
