@@ -15,11 +15,19 @@
 #   site     a root and its logical volumes on this machine; taking down and wiping any kind
 #   shard    volumes with shards: where the copies go
 #   backup   snapshots of a copy, and chains of qcow2 files
-#   pool     pools: the catalog, thin volumes, and what tend decides and does
+#   pool     pools, in layers of its own:
+#     catalog  the records, and their bytes
+#     plan     what tend and the commands decide; no I/O
+#     local    this machine's part: its thin pool, its copies and its devices
+#     status   the verdict on a pool, and its words
+#     agent    raftblk tend
+#     admin    the administrator's commands
+#     rescue   rescue and wipe
 #   cmd      the command line: each verb with its options and its help
 # dist has the other files that are installed, gen the generators, csi the driver for Kubernetes,
 # and proxmox the plugin for Proxmox VE.  preload has a library that the tool contains, and loads into LVM.
-FOLDERS := port lib module disk service lvm view cluster site shard backup pool cmd
+POOL := $(addprefix pool/,catalog plan local status agent admin rescue)
+FOLDERS := port lib module disk service lvm view cluster site shard backup $(POOL) cmd
 
 O ?= $(abspath ../build)
 OUT := $(O)/userspace
@@ -57,7 +65,7 @@ CORE := $(addprefix format/,clients.c config.c entry.c feature.c keys.c lock.c l
 	msg/wire_change.c $(addprefix verdict/,copy.c fate.c group.c verdict.c volume.c)
 OBJS := $(SRCS:%.c=$(OUT)/%.o) $(CORE:%.c=$(OUT)/core/%.o)
 
-.PHONY: all install clean link-words
+.PHONY: all install clean link-words folders
 all: $(OUT)/raftblk
 
 $(OUT)/raftblk: $(OBJS)
@@ -89,6 +97,10 @@ $(OUT)/lvm/sync.o: private override CFLAGS += -I$(OUT)
 # For tests/tend, which runs the tool on models.
 link-words:
 	@echo $(OBJS) $(LDLIBS)
+
+# For tests/lint.
+folders:
+	@echo $(FOLDERS)
 
 install: all
 	install -D -m 755 $(OUT)/raftblk $(DESTDIR)$(SBINDIR)/raftblk

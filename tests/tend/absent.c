@@ -14,7 +14,7 @@
 #include "../../userspace/lib/systemd.h"
 #include "../../userspace/module/features.h"
 #include "../../userspace/module/hostnames.h"
-#include "../../userspace/pool/pool.h"
+#include "../../userspace/pool/local/pool.h"
 #include "../../userspace/service/fstab.h"
 #include "../../userspace/service/service.h"
 #include "world.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Faults that chance alone seldom brings.  Most aim at a new member while the catalog lags. */
-#include "../../userspace/pool/admin.h"
+#include "../../userspace/pool/admin/admin.h"
 #include "world.h"
 
 #define AT_JOINS	(1U << 20)	/* in @w.faults */

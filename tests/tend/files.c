@@ -9,7 +9,7 @@
 
 #include "../../userspace/disk/etc.h"
 #include "../../userspace/lib/file.h"
-#include "../../userspace/pool/presence.h"
+#include "../../userspace/pool/local/presence.h"
 #include "snapshots.h"
 
 enum { FD_NULL = 3, FD_ROOT, FD_LOCK, FD_PRESENCE };

@@ -3,7 +3,7 @@
  * A volume's group, with the rules of kernel/core/replica/admin/change.c.  An entry is committed at
  * once or not at all.  ../sim tests the real one.
  */
-#include "../../userspace/pool/copy.h"
+#include "../../userspace/pool/local/copy.h"
 #include "snapshots.h"
 
 struct replica *member_copy(const struct volume *v, const struct sight_member *m)

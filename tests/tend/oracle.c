@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What must never happen.  Nothing here asks the code under test for its judgement. */
 #include "../../userspace/lib/random.h"
-#include "../../userspace/pool/chores.h"
-#include "../../userspace/pool/revise.h"
+#include "../../userspace/pool/plan/chores.h"
+#include "../../userspace/pool/plan/revise.h"
 #include "snapshots.h"
 
 #define AT_ONCE	2

@@ -7,7 +7,7 @@
 #include "../../userspace/lib/clock.h"
 #include "../../userspace/lib/random.h"
 #include "../../userspace/lib/signals.h"
-#include "../../userspace/pool/admin.h"
+#include "../../userspace/pool/admin/admin.h"
 #include "world.h"
 
 #define STACK_BYTES	(1 << 20)

@@ -3,8 +3,8 @@
  * The catalog on the root's device, and the exclusive right to write it.  A change can end after
  * each record, as if each had a block of its own.
  */
-#include "../../userspace/pool/blocks.h"
-#include "../../userspace/pool/orders.h"
+#include "../../userspace/pool/catalog/blocks.h"
+#include "../../userspace/pool/plan/orders.h"
 #include "snapshots.h"
 
 const u8 pool_uuid[16] = { 1 };

@@ -3,7 +3,7 @@
 #ifndef TEND_SNAPSHOTS_H
 #define TEND_SNAPSHOTS_H
 
-#include "../../userspace/pool/snapshot.h"
+#include "../../userspace/pool/plan/snapshot.h"
 #include "world.h"
 
 #define for_each_snapshot(s) \

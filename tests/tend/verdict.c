@@ -4,7 +4,7 @@
  * stay.  An administrator does only what the findings advise, until the pool is well.  The groups
  * have no verdict of their own here; ../sim checks that one.
  */
-#include "../../userspace/pool/report.h"
+#include "../../userspace/pool/status/report.h"
 #include "snapshots.h"
 
 #define LAG_MS		(900 * SECOND)	/* a deposed leader may mislead the catalog for 600 s */

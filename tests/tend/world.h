@@ -15,7 +15,7 @@
 #include "../../userspace/lib/error.h"
 #include "../../userspace/lvm/lv.h"
 #include "../../userspace/module/nl.h"
-#include "../../userspace/pool/sight.h"
+#include "../../userspace/pool/plan/sight.h"
 #include "../sim/rng.h"
 
 #define MACHINES	7

@@ -95,7 +95,7 @@ void thin_guard_look(struct nl *nl, struct nl_volume *vol)
 	health = health_for_member(vol->path);
 	if (health == THIN_HEALTHY || health == THIN_UNKNOWN)
 		return;
-	/* The module of 0.3 cannot stop a member.  Status warns, see pool/suspect.h. */
+	/* The module of 0.3 cannot stop a member.  Status warns, see pool/local/suspect.h. */
 	if (health == THIN_NOT_ZEROING && vol->has.pool && !nl->takes_changes)
 		return;
 	if (nl_suspect(nl, GROUP_OF(vol)))

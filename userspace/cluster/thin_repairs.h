@@ -3,7 +3,7 @@
  * Noticing that a plain member's thin pool was repaired while the member was down.  The repair may
  * have dropped blocks, and its only trace is the old metadata, which LVM keeps as POOL_metaN.  So
  * /etc/raftblk/NAME.repairs lists those that the member has seen at its first start.  A pool uses
- * tags for this; see pool/suspect.h.
+ * tags for this; see pool/local/suspect.h.
  */
 #ifndef RAFTBLK_TOOL_THIN_REPAIRS_H
 #define RAFTBLK_TOOL_THIN_REPAIRS_H

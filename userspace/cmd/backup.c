@@ -10,7 +10,7 @@
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "../lvm/lvm.h"
-#include "../pool/admin.h"
+#include "../pool/admin/admin.h"
 #include "parse.h"
 #include "verbs.h"
 

@@ -4,7 +4,7 @@
 
 #include "../lib/error.h"
 #include "../module/node.h"
-#include "../pool/admin.h"
+#include "../pool/admin/admin.h"
 #include "../shard/balance.h"
 #include "args.h"
 #include "verbs.h"

@@ -15,7 +15,7 @@
 #include "../lib/json.h"
 #include "../module/node.h"
 #include "../module/volume.h"
-#include "../pool/admin.h"
+#include "../pool/admin/admin.h"
 #include "args.h"
 #include "verbs.h"
 

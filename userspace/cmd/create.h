@@ -3,7 +3,7 @@
 #ifndef RAFTBLK_TOOL_CREATE_H
 #define RAFTBLK_TOOL_CREATE_H
 
-#include "../pool/orders.h"
+#include "../pool/plan/orders.h"
 #include "args.h"
 
 /* Open the pool of @t, and describe the new volume that @a asks for.  Return an exit code. */

@@ -5,7 +5,7 @@
 #include "../lib/confirm.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
-#include "../pool/admin.h"
+#include "../pool/admin/admin.h"
 #include "verbs.h"
 
 static int delete_pooled(struct target *t, const struct args *a)

@@ -10,7 +10,7 @@
 #include "../lib/error.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
-#include "../pool/admin.h"
+#include "../pool/admin/admin.h"
 #include "args.h"
 #include "parse.h"
 #include "verbs.h"

@@ -7,7 +7,7 @@
 #include "../module/nl.h"
 #include "../module/node.h"
 #include "../module/volume.h"
-#include "../pool/fence.h"
+#include "../pool/local/fence.h"
 #include "args.h"
 #include "parse.h"
 #include "verbs.h"

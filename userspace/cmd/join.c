@@ -21,7 +21,7 @@
 #include "../module/nl.h"
 #include "../module/node.h"
 #include "../module/observe.h"
-#include "../pool/admin.h"
+#include "../pool/admin/admin.h"
 #include "../shard/balance.h"
 #include "adopt.h"
 #include "args.h"

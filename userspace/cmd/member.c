@@ -15,7 +15,7 @@
 #include "../lib/token.h"
 #include "../module/node.h"
 #include "../module/volume.h"
-#include "../pool/admin.h"
+#include "../pool/admin/admin.h"
 #include "../shard/machine.h"
 #include "../view/health.h"
 #include "../view/status.h"

@@ -5,7 +5,7 @@
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
-#include "../pool/report.h"
+#include "../pool/status/report.h"
 #include "../view/health.h"
 #include "../view/status.h"
 #include "args.h"

@@ -3,7 +3,7 @@
 #ifndef RAFTBLK_TOOL_PARSE_H
 #define RAFTBLK_TOOL_PARSE_H
 
-#include "../pool/pool.h"
+#include "../pool/local/pool.h"
 #include "../site/down.h"
 #include "args.h"
 

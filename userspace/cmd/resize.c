@@ -6,7 +6,7 @@
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../lib/size.h"
-#include "../pool/admin.h"
+#include "../pool/admin/admin.h"
 #include "../shard/admin.h"
 #include "args.h"
 #include "verbs.h"

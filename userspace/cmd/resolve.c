@@ -10,7 +10,7 @@
 #include "../lib/text.h"
 #include "../module/pooled.h"
 #include "../module/volume.h"
-#include "../pool/pool.h"
+#include "../pool/local/pool.h"
 #include "verbs.h"
 
 /* Has @text the form "VOL/3"?  Then copy VOL to @volume. */

@@ -10,7 +10,7 @@
 #include "../lib/error.h"
 #include "../lib/size.h"
 #include "../lib/text.h"
-#include "../pool/admin.h"
+#include "../pool/admin/admin.h"
 #include "create.h"
 #include "verbs.h"
 

@@ -14,7 +14,7 @@
 #include "../lib/size.h"
 #include "../module/command.h"
 #include "../module/volume.h"
-#include "../pool/admin.h"
+#include "../pool/admin/admin.h"
 #include "../service/service.h"
 #include "args.h"
 #include "verbs.h"

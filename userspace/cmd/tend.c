@@ -2,7 +2,7 @@
 /* tend: the daemon of a pool, of a volume with shards, or of a member on a thin volume. */
 #include "../cluster/thin_guard.h"
 #include "../disk/device.h"
-#include "../pool/tend.h"
+#include "../pool/agent/tend.h"
 #include "../shard/tend.h"
 #include "verbs.h"
 

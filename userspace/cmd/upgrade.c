@@ -11,8 +11,8 @@
 #include "../lib/text.h"
 #include "../module/features.h"
 #include "../module/nl.h"
-#include "../pool/admin.h"
-#include "../pool/upgrade.h"
+#include "../pool/admin/admin.h"
+#include "../pool/local/upgrade.h"
 #include "args.h"
 #include "verbs.h"
 

@@ -5,7 +5,7 @@
 #include "../lib/text.h"
 #include "../module/node.h"
 #include "../module/volume.h"
-#include "../pool/admin.h"
+#include "../pool/admin/admin.h"
 #include "../shard/admin.h"
 #include "args.h"
 #include "parse.h"

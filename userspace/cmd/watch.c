@@ -7,7 +7,7 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/terminal.h"
-#include "../pool/report.h"
+#include "../pool/status/report.h"
 #include "../view/status.h"
 #include "../view/top.h"
 #include "args.h"

@@ -7,8 +7,8 @@
 #include "../disk/home.h"
 #include "../disk/super.h"
 #include "../lib/error.h"
-#include "../pool/admin.h"
-#include "../pool/copy_name.h"
+#include "../pool/admin/admin.h"
+#include "../pool/local/copy_name.h"
 #include "args.h"
 #include "verbs.h"
 

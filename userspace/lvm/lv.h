@@ -29,7 +29,7 @@ enum lv_kind {
 	LV_BACKUP,	/* the snapshot that a backup reads */
 };
 
-/* Why a logical volume may have wrong data, see pool/suspect.h */
+/* Why a logical volume may have wrong data, see pool/local/suspect.h */
 enum suspicion {
 	SUSPECT_NONE,
 	SUSPECT_FAILED,

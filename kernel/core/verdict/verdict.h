@@ -65,7 +65,7 @@ enum raftblk_grade {
 /*
  * Name, word in JSON, and grade.  Of those that apply, the first is the cause.
  * Documentation/verdict.md explains them.  FEW_COPIES is about shards, see group.h, and about
- * pools.  Only the tool's pool/judge.h finds NO_DEVICE, and THIN_POOL_FULL to NO_CATALOG.
+ * pools.  Only the tool's pool/status/judge.h finds NO_DEVICE, and THIN_POOL_FULL to NO_CATALOG.
  */
 #define RAFTBLK_CAUSES(X) \
 	X(FAILED,		"failed",		FAULT) \

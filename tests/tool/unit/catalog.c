@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "../../../kernel/core/base/crc.h"
-#include "../../../userspace/pool/blocks.h"
+#include "../../../userspace/pool/catalog/blocks.h"
 #include "unit.h"
 
 #define ROOT_BYTES	(PROFILES_AT + sizeof(struct profile_table))

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The state of a copy, for all facts.  Release 0.4 had several rules, and they are the oracle. */
 #include "../../../userspace/module/message.h"
-#include "../../../userspace/pool/pool.h"
+#include "../../../userspace/pool/local/pool.h"
 #include "../../../userspace/view/facts.h"
 #include "unit.h"
 

@@ -3,11 +3,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../../../userspace/pool/memory.h"
-#include "../../../userspace/pool/move.h"
-#include "../../../userspace/pool/orders.h"
-#include "../../../userspace/pool/rescue.h"
-#include "../../../userspace/pool/spread.h"
+#include "../../../userspace/pool/plan/memory.h"
+#include "../../../userspace/pool/plan/move.h"
+#include "../../../userspace/pool/plan/orders.h"
+#include "../../../userspace/pool/plan/spread.h"
+#include "../../../userspace/pool/rescue/rescue.h"
 #include "unit.h"
 
 #define GIB	(1ULL << 30)

@@ -8,9 +8,9 @@
 #include "../../../userspace/lib/json.h"
 #include "../../../userspace/lib/random.h"
 #include "../../../userspace/module/volume.h"
-#include "../../../userspace/pool/choose.h"
-#include "../../../userspace/pool/orders.h"
-#include "../../../userspace/pool/report.h"
+#include "../../../userspace/pool/plan/choose.h"
+#include "../../../userspace/pool/plan/orders.h"
+#include "../../../userspace/pool/status/report.h"
 #include "unit.h"
 
 #define GIB	(1ULL << 30)

@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "../../../userspace/disk/layout.h"
-#include "../../../userspace/pool/orders.h"
-#include "../../../userspace/pool/snapshot.h"
-#include "../../../userspace/pool/usage.h"
+#include "../../../userspace/pool/catalog/usage.h"
+#include "../../../userspace/pool/plan/orders.h"
+#include "../../../userspace/pool/plan/snapshot.h"
 #include "unit.h"
 
 #define THIN(name, ...)	{ .path = "/dev/vg/" name, .thin = "/dev/vg/thin", __VA_ARGS__ }

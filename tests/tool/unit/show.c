@@ -12,7 +12,7 @@
 #include "../../../userspace/module/node.h"
 #include "../../../userspace/module/volume.h"
 #include "../../../userspace/module/whole.h"
-#include "../../../userspace/pool/pool.h"
+#include "../../../userspace/pool/local/pool.h"
 #include "../../../userspace/service/fstab.h"
 #include "../../../userspace/service/service.h"
 #include "../../../userspace/view/health.h"

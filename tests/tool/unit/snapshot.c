@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Which snapshots keep a machine from being removed. */
-#include "../../../userspace/pool/snapshot.h"
+#include "../../../userspace/pool/plan/snapshot.h"
 #include "unit.h"
 
 void test_snapshot(void)
