@@ -110,7 +110,7 @@ static int choose_root(struct nl *nl, const struct home_disk *d)
 	fprintf(stderr, "%s is an old root of the pool '%s', so %s takes its place.\n", vol->path, vol->name,
 		d->path);
 	/* After the removal, all I/O here fails already. */
-	return pool_stop(nl, vol, vol->removed ? DOWN_FORCE : DOWN_IF_UNUSED);
+	return pool_stop(nl, vol, own_is(vol, REMOVED) ? DOWN_FORCE : DOWN_IF_UNUSED);
 }
 
 /* May the member come up?  If @path is a log device that has come back, it becomes the member's. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * The host names that the machines of a pool have reported.  Each machine caches them in a file in
- * /run, so naming a machine needs neither root nor a majority.  pool/catalog/names.c fills that file.
+ * /run, so naming a machine needs neither root nor a majority.  The pool's names.c fills it.
  */
 #ifndef RAFTBLK_TOOL_HOSTNAMES_H
 #define RAFTBLK_TOOL_HOSTNAMES_H

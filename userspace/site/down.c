@@ -381,7 +381,7 @@ static int take_down(struct nl *nl, struct nl_volume *vol, enum down_mode mode, 
 	if (member_is_client(vol) && !vol->has.pool)
 		attached_renew(nl, l.name);
 	/* The thin pool may be the cause.  Once that is closed, its status no longer shows it. */
-	if (vol->fault == -EIO)
+	if (observe_error(vol) == -EIO)
 		thin_guard_look(nl, vol);
 	if (!force && for_long)
 		err = refuse_if_needed(&l);

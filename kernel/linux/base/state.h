@@ -25,7 +25,7 @@ struct raftblk_state {
 	u64 term;
 	u32 leader;		/* node id, 0: unknown */
 	u32 owner;		/* id of the node that has the device open for writing, 0: none */
-	u64 blind_since;	/* since when no read can be answered, see raftblk_now(); 0: one can */
+	u64 blind_since;	/* raftblk_now() since when no read is answered; 0: one can be */
 	bool fenced;		/* may no longer write, so I/O fails until the device is closed */
 	bool banned;		/* cut off by 'raftblk fence' */
 	bool proving;		/* may have lost acknowledged entries, so its vote is restricted */

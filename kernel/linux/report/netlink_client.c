@@ -19,7 +19,8 @@ static int put_holder(struct sk_buff *skb, struct raftblk_group *grp, u32 slot)
 	    nla_put_u8(skb, RAFTBLK_A_HOLDER_LEADS, connected && c->leads == machine &&
 		       le32_to_cpu(c->view.leader) == m->id) ||
 	    nla_put_u8(skb, RAFTBLK_A_HOLDER_GOOD, le16_to_cpu(c->view.good) >> slot & 1) ||
-	    nla_put_u8(skb, RAFTBLK_A_HOLDER_CATCHING_UP, le16_to_cpu(c->view.behind) >> slot & 1) ||
+	    nla_put_u8(skb, RAFTBLK_A_HOLDER_CATCHING_UP,
+		       le16_to_cpu(c->view.behind) >> slot & 1) ||
 	    (le16_to_cpu(c->view.lacking) >> slot & 1 &&
 	     nla_put_u8(skb, RAFTBLK_A_HOLDER_LACKS_BLOCKS, 1)))
 		return -EMSGSIZE;

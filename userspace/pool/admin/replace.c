@@ -196,7 +196,8 @@ int pool_prepare_rejoin(struct nl *nl, const struct raftblk_super *s, const stru
 	if (lvm_has(&lvm, 0) && !is_up)
 		ret = check_root_is_lost(&lvm.lv[0], q->join, s->name);
 	if (!ret && thin)
-		ret = check_module() ?: q->force ? EXIT_OK : kept_check(nl, &l, thin, q->join->replaces);
+		ret = check_module() ?:
+		      q->force ? EXIT_OK : kept_check(nl, &l, thin, q->join->replaces);
 	else if (!ret)
 		ret = thin_check_group(&lvm, lvm_round(&lvm, layout_bytes(q->layout)));
 	ret = ret ?: confirm_rejoin(s, thin, confirm);

@@ -114,7 +114,8 @@ static bool has_root(const struct lvm_listing *l, const struct lv *thin)
 	for_each_lv(lv, l) {
 		struct lv root = *lv;
 
-		if (lv->kind != LV_ROOT || (memcmp(lv->pool, thin->pool, sizeof(lv->pool)) && !lv->begun))
+		if (lv->kind != LV_ROOT ||
+		    (memcmp(lv->pool, thin->pool, sizeof(lv->pool)) && !lv->begun))
 			continue;
 		root.active = true;
 		if (home_in_use(lv->path) || !supers_are_lost(copy_read_super(&root, &s)))

@@ -131,6 +131,8 @@ static void look_at_group(struct sight_copy *copy, struct nl_volume *vol)
 /* @lv is NULL if LVM does not list it. */
 static void look_at_member(struct sight_copy *copy, struct nl_volume *vol, const struct lv *lv)
 {
+	struct nl_member *self = member_self(vol);
+
 	/* A copy that has failed is freed only after its leader was asked, see chores.c. */
 	copy->state = own_is(vol, RUNNING) ? COPY_UP :
 		      own_is(vol, FREEABLE) && !own_is(vol, FAILED) ? COPY_LEFT : COPY_STOPPED;
@@ -143,7 +145,7 @@ static void look_at_member(struct sight_copy *copy, struct nl_volume *vol, const
 	copy->room = lv ? copy_room(lv->bytes, vol->log_size, vol->extent_size) : vol->size;
 	copy->lost_blocks = vol->lost_blocks;
 	copy->first_lost = vol->first_lost;
-	if (member_self(vol) && !(member_self(vol)->flags & (RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW)))
+	if (self && !(self->flags & (RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW)))
 		copy->learner = vol->node_id;
 	copy->leaderless = !vol->quorum && vol->electing >= LEADERLESS_MS;
 	copy->isolated = !vol->quorum && !vol->far_leader && vol->electing >= ISOLATED_MS;

@@ -9,7 +9,7 @@
 #define PAUSE_MAX_MS	120000
 #define FAILING_MS	60000
 #define BEGIN_MS	30000	/* for an idle tend to notice a new copy, and to begin it */
-#define RECOVERED_MS	600000	/* a copy that has worked this long, or for replace-after, is well */
+#define RECOVERED_MS	600000	/* a copy is well after working this long, or for replace-after */
 #define ERROR_MS	300000	/* an error that lasts is repeated within this time */
 
 static const struct recall *recall_find(const struct memory *m, const u8 *uuid)
