@@ -237,6 +237,7 @@ void final(void)
 	}
 	if (w.crowded) {
 		room_final();
+		settle(true);
 		story_busy_machine();
 		story_accepted_snapshot();
 		settle(true);

@@ -144,4 +144,5 @@ void room_final(void)
 			wrong("the rebuild of v%u fills the thin pool of n%u", v->nr, n->id);
 	count.rebuilds_stopped++;
 	room_for_all();
+	run_for(2 * LISTED_MS);
 }

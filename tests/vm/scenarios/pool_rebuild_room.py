@@ -44,7 +44,8 @@ def run(lab):
            timeout=300)
     written = n1.run(f'md5sum <{device}', timeout=120).out
     snapshot(n1, 'create', 'db@monday')
-    lab.wait(lambda: percent_full(n3) > 50, 60, 'n3 to report its room', every=3)
+    lab.wait(lambda: percent_full(n3) > 50 and _pool.catalog(n3)['volumes'][0]['used'] > 20 << 20,
+             60, 'n3 and the leader to report their room', every=3)
 
     lab.say('the copy on n3 is damaged, and the snapshot has its blocks')
     old = copy_of(n3, 'db')
