@@ -3,6 +3,7 @@
 
 import re
 
+import _lost_root
 import _pool
 from _common import each, expect
 from _page import commands
@@ -110,6 +111,7 @@ class Admin:
         text = ' '.join(text.split())
         for pattern, act in (
                 (r'(lvm pvck --repair .*?) and then', self._repair_group),
+                ('gives this machine a new root', self._replace_root),
                 (f'the thin pool of {node.name} has failed|Manual repair required',
                  self._repair_thin_pool),
                 (f'the thin pool of {node.name} is (99|100) % full', self._enlarge),
@@ -135,6 +137,19 @@ class Admin:
     def _repair_group(self, node, found):
         self.type(node, found[1])
         self.up(node)
+
+    def _replace_root(self, node, _):
+        """recovery-disk.md.  He knows that the disk was not set back."""
+        self._unmount()
+        member = next(other for other in self.nodes if other is not node)
+        join = _lost_root.invite(member, node, _lost_root.status_advice(self.lab, member))
+        said = self.type(node, join, check=self.site.state.one.home != node.number)
+        if said.rc:
+            expect('join asks whether the disk was set back', 'add --force' in said.err)
+            self.type(node, f'{join} --force')
+        self.site.state.ids[node.number] = node.status(POOL)['node_id']
+        self.up(node)
+        self.r.needs_image = node
 
     def _repair_thin_pool(self, node, _):
         """pool.md.  Status goes on saying it until tend has reported."""

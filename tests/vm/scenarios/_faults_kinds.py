@@ -8,6 +8,7 @@ from rblab import paths
 from rblab.agent import TimedOut
 
 import _faults_spares
+import _lost_root
 from _common import each, expect
 from _faults_site import SIZES, copy_disk
 from _lvm import HEADER, LABEL, read_sector, text_sectors, write_sector
@@ -185,6 +186,20 @@ def both_superblocks(r):
     r.must_hear(volume.name)
 
 
+def root_is_lost(r):
+    """recovery-disk.md: the machine gets a new root, and keeps its copies."""
+    blocks = r.random.choice([_lost_root.SLOTS, _lost_root.SUPERBLOCKS, None])
+    r.get_busy()
+    r.take_down()
+    if blocks:
+        _lost_root.zero(r.victim, blocks)
+    else:
+        r.victim.run(f'lvm lvremove --yes {ROOT}', timeout=120)
+    r.say(f'{blocks[1]} blocks of {ROOT} are zeroed' if blocks else f'{ROOT} is removed')
+    r.admin.up(r.victim)
+    r.must_hear('a new root')
+
+
 def catalog_record(r):
     """The victim then changes another record of the same block."""
     start, = struct.unpack_from('<Q', read_sector(r.victim, 0, ROOT), DATA_START)
@@ -254,7 +269,10 @@ def thin_pool_fills(r):
 
 def older_image(r):
     """guarantees.md: it is noticed only if the list of volumes has changed since."""
-    path, then = r.random.choice(r.site.images[r.victim])
+    number = r.victim.number
+    # An image with a root that was replaced is a machine that has left the pool.
+    path, then = r.random.choice([image for image in r.site.images[r.victim]
+                                  if image[1].ids.get(number) == r.site.state.ids.get(number)])
     change_catalog(r)
     r.get_busy()
     r.site.keep_system(r.victim)
@@ -288,6 +306,7 @@ KINDS = {
     **{name: lambda r, name=name: member_sector(r, name)
        for name in ('superblock', 'vote', 'checkpoint', 'log', 'map')},
     'superblocks': both_superblocks,
+    'lost-root': root_is_lost,
     'catalog': catalog_record,
     'older-image': older_image,
     'power-cut': power_cut,

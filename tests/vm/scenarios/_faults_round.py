@@ -22,6 +22,7 @@ class Round:
     may_lose_one: the manual allows that it costs the volume with one copy its data
     has_lost_one: that copy cannot come back
     after_advice: ends the fault
+    needs_image: the machine whose older images have a root that was replaced
     """
 
     def __init__(self, site, random, work):
@@ -33,7 +34,7 @@ class Round:
         self.job = None
         self.stopped = set()
         self.may_lose_one = self.has_lost_one = False
-        self.after_advice = None
+        self.after_advice = self.needs_image = None
         self._work = work
         self._writers = []      # (volume, writer)
         self._reads = []        # (volume, where, what was acknowledged before, bytes)

@@ -44,6 +44,7 @@ class State:
     db has three copies, one has a single copy, and extra comes and goes.
     snapshot: the name and the record of the snapshot of db
     spoiled: the machines whose thin pool was repaired or set back since that snapshot began
+    ids: {number: node id} of the machines that have got a new root
     """
 
     db: Volume = None
@@ -52,6 +53,10 @@ class State:
     snapshot: tuple = ()
     spoiled: set = dataclasses.field(default_factory=set)
     names: int = 0
+    ids: dict = dataclasses.field(default_factory=dict)
+
+    def number_of(self, node_id):
+        return next((number for number, new in self.ids.items() if new == node_id), node_id)
 
     def volumes(self):
         return [volume for volume in (self.db, self.one, self.extra) if volume]
@@ -160,7 +165,7 @@ class Site:
         """
         name = self.state.new_name('one')
         _pool.create(node, name, *SIZES, '--copies', '1')
-        home, = _pool.places(node)[name]
+        home, = map(self.state.number_of, _pool.places(node)[name])
         one = Volume(name, Record(), home)
         self.attach(one, self.nodes)
         self.lab.node(home).raftblk('set', one.path, 'io-timeout=15s')

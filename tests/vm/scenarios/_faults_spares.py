@@ -15,9 +15,8 @@ def other_machine(r):
 
 
 def machine_ids(nodes):
-    """A spare has a new one each time."""
-    return sorted(node.status(POOL)['node_id'] if node.number > 3 else node.number
-                  for node in nodes)
+    """A spare has a new one each time, and so has a machine with a new root."""
+    return sorted(node.status(POOL)['node_id'] for node in nodes)
 
 
 def expect_voters(r, nodes):
@@ -97,8 +96,8 @@ def order(r, command):
 
 def release_copy(r):
     """placement.md: a copy stays on the last machine that has one of its snapshots."""
-    state = r.site.state
-    if state.snapshot and set(listed(r.victim)[f'db@{state.snapshot[0]}']) <= {r.victim.number}:
+    state, victim = r.site.state, machine_ids([r.victim])
+    if state.snapshot and set(listed(r.victim)[f'db@{state.snapshot[0]}']) <= set(victim):
         r.admin.type(r.victim, f'raftblk snapshot delete {POOL}/db@{state.snapshot[0]}')
         state.snapshot = ()
 

@@ -64,7 +64,7 @@ def judge_snapshot(site):
     if not state.snapshot or state.extra:
         return
     name = state.snapshot[0]
-    if set(listed(n1)[f'{state.db.name}@{name}']) - state.spoiled:
+    if set(map(state.number_of, listed(n1)[f'{state.db.name}@{name}'])) - state.spoiled:
         _faults_work.create(site, n1, state.new_name('x'), state.snapshot)()
         site.attach(state.extra, [n1])
         site.judge(state.extra, n1, whole=True)
@@ -84,7 +84,7 @@ def run_seed(site, seed, faults, kinds, work):
         tally[kind] += 1
         if r.job:
             tally[f'{r.job.kind} that {"failed" if r.job.failure() else "succeeded"}'] += 1
-        node = chance.choice(site.nodes)
+        node = r.needs_image or chance.choice(site.nodes)
         site.take_image(node)
         node.resume()
     judge_snapshot(site)
