@@ -7,6 +7,7 @@ import struct
 from rblab import paths
 from rblab.agent import TimedOut
 
+import _faults_harm
 import _faults_spares
 import _lost_root
 from _common import each, expect
@@ -314,4 +315,7 @@ KINDS = {
     'cut-off': _faults_spares.cut_off,
     'move': _faults_spares.copy_moves,
     'copies': _faults_spares.count_changes,
+    'bad-block': _faults_harm.block_is_unreadable,
+    'crowded': _faults_harm.copy_is_lost_beside_snapshot,
+    'refused': _faults_harm.writes_are_refused,
 }
