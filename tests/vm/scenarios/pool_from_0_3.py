@@ -75,6 +75,7 @@ def run(lab):
     old_id = n2.status(DB)['node_id']
     new.install(n2)
     n2.raftblk('down', POOL, timeout=300)
+    n2.run(['sync', n2.device])     # A shutdown flushes the disk, and LVM does not.
     start(n2, cut_power(n2))
     all_ok([n2], POOL)
     expect('suspects after the restart', suspects(n2), 0)

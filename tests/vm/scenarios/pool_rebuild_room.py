@@ -52,7 +52,7 @@ def run(lab):
     damage(n3)
     await_said(lab, n1, 'the thin pool of n3 has no room to build this copy again')
     lab.sleep(20)
-    expect('n3 has made a new copy', 'began a new copy' in _pool.tend_log(n3), False)
+    expect('n3 has made a new copy', 'in place of the old one' in _pool.tend_log(n3), False)
     expect('n3 keeps the old copy', copy_of(n3, 'db'), old)
 
     said = ' '.join(await_status(n1, '--on').split())
