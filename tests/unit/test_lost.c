@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Blocks that no member still has: members catch up without them, and never return old data. */
+#include "../../kernel/core/replica/sync/sync.h"
 #include "world.h"
 
 #define LOST	W_EXTENT	/* the lost block is the first one of the second chunk */
@@ -359,8 +360,10 @@ static void become_copies(void)
 	for_each_world(w) {
 		w->rep.ini.borrows = true;
 		w->rep.super.copies = 1;
-		for (u32 i = 0; i < w->rep.raft.config.nr; i++)
+		for (u32 i = 0; i < w->rep.raft.config.nr; i++) {
 			w->rep.raft.config.member[i].machine = i + 1;
+			w->rep.raft.config.member[i].addr.ip[3] = i + 1;
+		}
 	}
 }
 
@@ -407,6 +410,43 @@ REPLICA_TEST(lost_move_in_place, "a copy whose machine has begun a new one holds
 	W1->rep.raft.config.member[1].machine = 1;
 	pass(5000);
 	check(!is_member(W2, 1));
+}
+
+REPLICA_TEST(lost_move_to_old_release, "a member of 0.4 proves nothing about lost blocks")
+{
+	struct raft *r = &W1->rep.raft;
+
+	move_only_copy();
+	check(lost(W1) == 1 && !r->peer[1].hides_losses);
+	r->peer[1].lost_blocks = false;
+	check(!raft_may_have_last_block(r, now, 1));
+	r->peer[1].hides_losses = true;
+	check(raft_may_have_last_block(r, now, 1));
+	raft_set_lost_blocks(r, false);
+	check(!raft_may_have_last_block(r, now, 1));
+}
+
+REPLICA_TEST(lost_move_refused, "a forced removal that is refused gives up no block")
+{
+	struct raftblk_change c = FORCED(1);
+
+	move_only_copy();
+	c.asker.kind = RAFTBLK_ASKER_CLIENT;
+	raftblk_replica_change(&W1->rep, now, &c);
+	check(raftblk_lost_guards(&W1->rep, 1));
+	pass(5000);
+	check(c.status == -EKEYREJECTED && is_member(W2, 1));
+}
+
+REPLICA_TEST(lost_move_new_root, "a copy that has outlasted its machine's node id stays too")
+{
+	struct raftblk_config *machines = &W1->rep.ini.roster.machines;
+
+	move_only_copy();
+	*machines = (struct raftblk_config){ .nr = 1, .next_id = 4, .member[0].id = 2 };
+	check(raftblk_config_has_left(machines, 1) && raftblk_lost_guards(&W1->rep, 1));
+	W1->rep.raft.config.member[1].addr = W1->rep.raft.config.member[0].addr;
+	check(!raftblk_lost_guards(&W1->rep, 1));
 }
 
 REPLICA_TEST(lost_removal, "no copy is removed while the others lack a block that it may have")

@@ -73,6 +73,7 @@ struct raftblk_asker {
  * @leader: set by the replica at the end: node id of the leader, 0: not known
  * @who, @room: set by the replica: RESIZE, UPGRADE: the member that is not ready, and its room
  * @index: set by the replica: the entry that must be committed
+ * @forces: set by the replica: @force, once the asker has passed the leader's checks
  * @started: set by the replica: the change has begun, and waits until entry @index is committed
  * @ctx: set by the replica: RESIZE: ctx of the messages that ask the members for room
  *
@@ -182,6 +183,7 @@ struct raftblk_change {
 	u64 room;
 	struct list_head link;
 	u64 index;
+	bool forces;
 	bool started;
 	u64 ctx;
 };

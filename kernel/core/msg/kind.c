@@ -218,6 +218,7 @@ static u64 data_version(const void *body)
 	INDEX(ack.commit, commit),							\
 	BITS(ack.incomplete, flags, RAFTBLK_MSG_F_INCOMPLETE),				\
 	BITS(ack.lost_blocks, flags, RAFTBLK_MSG_F_LOST_BLOCKS),			\
+	BITS(ack.all_blocks, flags, RAFTBLK_MSG_F_ALL_BLOCKS),				\
 	BITS(ack.stuck, flags, RAFTBLK_MSG_F_STUCK)
 #define LIST_FIELDS									\
 	CTX,										\

@@ -181,7 +181,8 @@ struct raftblk_msg_append {
  * struct raftblk_msg_ack - APPEND_RESP and HEARTBEAT_RESP
  * @incomplete: the sender is catching up
  * @commit: with @incomplete, the highest index that the sender knows to be committed
- * @lost_blocks: the sender has lost blocks.  Release 0.4 neither sets nor reads this
+ * @lost_blocks, @all_blocks: the sender has lost blocks; it has lost none.  Release 0.4 sets and
+ *	reads neither
  * @stuck: the sender's disk does not answer
  * @reject, @rejected: APPEND_RESP: the sender lacks the entry that an APPEND named, and its index
  * @round, @sent_at: HEARTBEAT_RESP: as in the heartbeat
@@ -200,6 +201,7 @@ struct raftblk_msg_ack {
 	u32 caller;
 	bool incomplete;
 	bool lost_blocks;
+	bool all_blocks;
 	bool stuck;
 	bool reject;
 	bool holding;

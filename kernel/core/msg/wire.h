@@ -66,6 +66,7 @@
 #define RAFTBLK_MSG_F_QUIET		0x01	/* in HEARTBEAT */
 #define RAFTBLK_MSG_F_WAKE		0x01	/* in HEARTBEAT_RESP */
 #define RAFTBLK_MSG_F_LOST_BLOCKS	0x08	/* in HEARTBEAT_RESP and APPEND_RESP */
+#define RAFTBLK_MSG_F_ALL_BLOCKS	0x10	/* in HEARTBEAT_RESP and APPEND_RESP */
 
 /**
  * struct raftblk_wire_header - 96 bytes before every message

@@ -348,6 +348,7 @@ static void poll_state(const struct raft *r, struct raftblk_msg *m)
 {
 	m->ack.stuck = r->stuck.disk;
 	m->ack.lost_blocks = r->lost_blocks;
+	m->ack.all_blocks = !r->lost_blocks;
 	if (!r->incomplete)
 		return;
 	m->ack.incomplete = true;

@@ -332,6 +332,7 @@ static void raft_lead_acked(struct raft *r, u64 now, struct raft_peer *p, u64 in
 	p->disk_stuck = ack->stuck;
 	/* A late answer from before a catch-up says nothing about the blocks lost in it. */
 	p->lost_blocks = ack->lost_blocks || (p->lost_blocks && index < p->counted);
+	p->hides_losses = !ack->lost_blocks && !ack->all_blocks;
 	if (index > r->log->last)
 		return;
 	if (index > p->match)

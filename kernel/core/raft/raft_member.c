@@ -223,9 +223,17 @@ u32 raft_staying(const struct raft *r, u64 now)
 	return self >= 0 && now < r->peer[self].leaves_until ? mask & ~(1U << self) : mask;
 }
 
+static bool has_lost_blocks(const struct raft *r, u32 id)
+{
+	int slot = raftblk_config_find(&r->config, id);
+
+	return id == r->id ? r->lost_blocks : slot >= 0 && r->peer[slot].lost_blocks;
+}
+
 /*
  * The leader knows which members have lost blocks, but not which blocks.  So one other member has
- * to have them all.  A member that does not answer, or does not keep up, proves nothing.
+ * to have them all.  A member that does not answer, or does not keep up, proves nothing.  One of
+ * release 0.4 proves nothing either, and may have caught up without the blocks that @id has lost.
  */
 bool raft_may_have_last_block(const struct raft *r, u64 now, u32 id)
 {
@@ -238,8 +246,10 @@ bool raft_may_have_last_block(const struct raft *r, u64 now, u32 id)
 
 		if (p->id == id || !raftblk_member_has_data(&r->config.member[i]))
 			continue;
-		if (self ? r->lost_blocks : p->lost_blocks)
+		if (has_lost_blocks(r, p->id))
 			lost = true;
+		else if (!self && p->hides_losses)
+			lost |= has_lost_blocks(r, id);
 		else if (self || (p->counted && raft_is_ready(r, p, now)))
 			return false;
 	}

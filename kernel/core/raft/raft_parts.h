@@ -116,6 +116,7 @@ struct raft_vote {
  *	dropped when the peer still needed it, or a higher boundary that the peer was told
  * @incomplete: its last answer said that it is catching up
  * @lost_blocks: its last answer said that it has lost blocks
+ * @hides_losses: that answer said nothing of them, so the peer runs release 0.4 or an older one
  * @next: leader, or with @gives: next index to send
  * @inflight_bytes: leader: bytes of payload that were sent but not acknowledged
  * @probe_sent: leader: the probe was sent and not answered; it is sent again at @probe_at
@@ -163,6 +164,7 @@ struct raft_peer {
 	u64 leaves_until;
 	bool incomplete;
 	bool lost_blocks;
+	bool hides_losses;
 	u8 claimed;
 	struct raft_vote vote;
 	struct {

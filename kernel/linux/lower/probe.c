@@ -13,7 +13,7 @@
  *
  * An error proves nothing: dm-thin also gives EIO if the disk refuses the new block.  Only a block
  * that survives its discard shows a failed thin pool.  So the member keeps a spare block allocated,
- * and discards that block after an error.
+ * and discards that block after an error.  Blocks of 512 KiB leave no room for a spare one.
  *
  * Writes wait for the probe when the log is full.  So it never sleeps, and uses the member's own
  * bios.  The worker begins each step when the last one has ended.
@@ -140,13 +140,13 @@ static void probe_end(struct raftblk_lower *lower, int fault)
 	p->again = false;
 }
 
-/* The member stops in any case.  The spare block decides whether it is suspect. */
+/* The member stops in any case.  It is suspect unless a spare block can show otherwise. */
 static void step_failed(struct raftblk_lower *lower)
 {
 	struct raftblk_probe *p = &lower->probe;
 
 	if (p->had_error || !p->spare) {
-		probe_end(lower, -EIO);
+		probe_end(lower, p->spare ? -EIO : RAFTBLK_FAULT_SUSPECT);
 		return;
 	}
 	p->had_error = true;

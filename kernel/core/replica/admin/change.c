@@ -50,6 +50,7 @@ void raftblk_replica_change(struct raftblk_replica *rep, u64 now, struct raftblk
 	c->end = (struct raftblk_point){ };
 	c->asked_at = now;
 	c->read_term = 0;
+	c->forces = false;
 	c->started = false;
 	list_add_tail(&c->link, &rep->change.waiting);
 	if (rep->fault && !rep->diskless)
@@ -385,6 +386,7 @@ static int edit_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	struct raftblk_config *config = &rep->scratch.config;
 	int err;
 
+	c->forces = c->force;
 	if (rep->raft.lead.transfer_to)
 		return -EAGAIN;
 	/*

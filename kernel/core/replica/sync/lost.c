@@ -183,7 +183,7 @@ static bool is_forced_out(const struct raftblk_replica *rep, u32 id)
 	const struct raftblk_change *c;
 
 	list_for_each_entry(c, &rep->change.waiting, link)
-		if (c->kind == RAFTBLK_CHANGE_REMOVE && c->to == id && c->force)
+		if (c->kind == RAFTBLK_CHANGE_REMOVE && c->to == id && c->forces)
 			return true;
 	return false;
 }
@@ -192,19 +192,23 @@ static bool is_forced_out(const struct raftblk_replica *rep, u32 id)
  * Leader: must member @id stay while it may have a block that the others lack?  Yes in a pool or a
  * shard, because the tool frees a copy that has left.  A plain volume's member keeps its disk.
  *
- * A copy cannot send its blocks if its machine has left, or has begun a new copy in its place.
+ * A copy cannot send its blocks if a new one was begun in its place, or if it is a shard's and its
+ * machine has left.  A pool's copy may outlast its machine's node id, see admin/machine.c.
  */
 bool raftblk_lost_guards(const struct raftblk_replica *rep, u32 id)
 {
 	const struct raftblk_config *c = &rep->raft.config;
 	int slot = raftblk_config_find(c, id);
-	u32 i;
+	const struct raftblk_member *old, *m;
 
-	if (!rep->ini.borrows || slot < 0 || is_forced_out(rep, id) ||
-	    raftblk_config_has_left(&rep->ini.roster.machines, c->member[slot].machine))
+	if (!rep->ini.borrows || slot < 0 || is_forced_out(rep, id))
 		return false;
-	for (i = 0; i < c->nr; i++)
-		if (c->member[i].replaces == id && c->member[i].machine == c->member[slot].machine)
+	old = &c->member[slot];
+	if (rep->super.shard && raftblk_config_has_left(&rep->ini.roster.machines, old->machine))
+		return false;
+	for (m = c->member; m < c->member + c->nr; m++)
+		if (m->replaces == id &&
+		    (m->machine == old->machine || raftblk_addr_same(&m->addr, &old->addr)))
 			return false;
 	return true;
 }
