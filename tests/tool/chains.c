@@ -27,7 +27,7 @@ static int restore(const char *path, const char *target)
 	if (fd < 0 || ftruncate(fd, r.top->label.moment.sectors * 512))
 		return fail(EXIT_ERROR, "%s: %m", target);
 	signals_defer(NULL);
-	ret = restore_write(&r, fd);
+	ret = restore_write(&r, fd, NULL);
 	if (!ret)
 		printf("%" PRIu64 "\n", r.data_bytes);
 	return ret;

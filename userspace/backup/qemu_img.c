@@ -33,35 +33,41 @@ static void exec_convert(int dir, const char *file, int target, int out)
 	_exit(fail(EXIT_ERROR, "cannot run qemu-img: %m"));
 }
 
-/* Read lines such as "(12.34/100%)" until they end.  Return false if a signal comes first. */
-static bool follow_progress(int fd, u64 bytes)
+/* Read lines such as "(12.34/100%)" until they end, or until a signal or @watch ends the work. */
+static int follow_progress(int fd, u64 bytes, const struct convert_watch *watch)
 {
 	struct pollfd p = { .fd = fd, .events = POLLIN };
+	u64 done = 0;
 
 	while (!signals_are_pending()) {
+		int ret = watch ? watch->check(watch->arg, bytes - min(done, bytes)) : EXIT_OK;
 		char text[4096] = "", *last;
 
+		if (ret)
+			return ret;
 		if (poll(&p, 1, POLL_MS) <= 0)
 			continue;
 		if (read(fd, text, sizeof(text) - 1) <= 0)
-			return true;
+			return EXIT_OK;
 		last = strrchr(text, '(');
-		if (last)
-			progress_show("restoring", atof(last + 1) / 100 * bytes, bytes, true);
+		if (!last)
+			continue;
+		done = atof(last + 1) / 100 * bytes;
+		progress_show("restoring", done, bytes, true);
 	}
-	return false;
+	progress_end();
+	return fail(EXIT_ERROR, "interrupted");
 }
 
-static int await_end(pid_t pid, int out, u64 bytes)
+static int await_end(pid_t pid, int out, u64 bytes, const struct convert_watch *watch)
 {
-	bool ended = follow_progress(out, bytes);
-	int status;
+	int status, ret = follow_progress(out, bytes, watch);
 
 	progress_end();
 	/* Do not wait for it: its writes hang while the volume has no majority. */
-	if (!ended) {
+	if (ret) {
 		kill(pid, SIGKILL);
-		return fail(EXIT_ERROR, "interrupted");
+		return ret;
 	}
 	if (waitpid(pid, &status, 0) < 0)
 		return fail(EXIT_ERROR, "cannot wait for qemu-img: %m");
@@ -70,7 +76,8 @@ static int await_end(pid_t pid, int out, u64 bytes)
 	return status ? fail(EXIT_ERROR, "qemu-img has failed") : EXIT_OK;
 }
 
-int qemu_img_convert(int dir, const char *file, int target, u64 bytes)
+int qemu_img_convert(int dir, const char *file, int target, u64 bytes,
+		     const struct convert_watch *watch)
 {
 	int ret, out[2];
 	pid_t pid;
@@ -81,7 +88,8 @@ int qemu_img_convert(int dir, const char *file, int target, u64 bytes)
 	if (!pid)
 		exec_convert(dir, file, target, out[1]);
 	close(out[1]);
-	ret = pid < 0 ? fail(EXIT_ERROR, "no process can be started: %m") : await_end(pid, out[0], bytes);
+	ret = pid < 0 ? fail(EXIT_ERROR, "no process can be started: %m") :
+			await_end(pid, out[0], bytes, watch);
 	close(out[0]);
 	return ret;
 }

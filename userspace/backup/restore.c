@@ -150,9 +150,9 @@ static int check_unchanged(const struct restore *r)
 	return EXIT_OK;
 }
 
-int restore_write(const struct restore *r, int fd)
+int restore_write(const struct restore *r, int fd, const struct convert_watch *watch)
 {
-	int ret = qemu_img_convert(r->inv.dir, r->top->file, fd, r->data_bytes);
+	int ret = qemu_img_convert(r->inv.dir, r->top->file, fd, r->data_bytes, watch);
 
 	if (!ret && fsync(fd))
 		return fail(EXIT_ERROR, "cannot flush the volume: %m");

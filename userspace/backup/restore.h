@@ -6,6 +6,7 @@
 #include <limits.h>
 
 #include "inventory.h"
+#include "qemu_img.h"
 
 /**
  * struct restore - a backup that is to be restored
@@ -30,8 +31,8 @@ int restore_check(const struct restore *r);
 
 /*
  * Write the data to the device @fd, which reads as zeros, and flush it.  A signal that is put off
- * ends this.
+ * ends this, and so does @watch unless it is NULL.
  */
-int restore_write(const struct restore *r, int fd);
+int restore_write(const struct restore *r, int fd, const struct convert_watch *watch);
 
 #endif /* RAFTBLK_TOOL_BACKUP_RESTORE_H */

@@ -15,6 +15,7 @@ LONG = True
 DIR = f'/backup/{POOL}/db'
 LONGEST = 'x' * 31
 ONE = '--copies 1 --log-size 4M'
+SLOW_QEMU_IMG = '#!/bin/sh\ntouch /tmp/converts\nexec sleep 9999\n'
 
 
 def write(node, megabytes):
@@ -74,14 +75,25 @@ def nearly_full(_, node):
     type_on(node, f'raftblk status {POOL}', check=False)
     await_percent(node, 80, 99)
     node.raftblk('delete', f'{POOL}/{LONGEST}', timeout=300)
+    await_percent(node, 0, 60)
+
+
+def room_is_taken(_, node):
+    """qemu-img stands still, and others write."""
+    node.run('mkdir -p /tmp/bin && cat >/tmp/bin/qemu-img && chmod +x /tmp/bin/qemu-img',
+             input=SLOW_QEMU_IMG)
+    command = node.spawn(f'PATH=/tmp/bin:$PATH raftblk restore {DIR} {POOL}/db2 {ONE}')
+    node.run('until [ -e /tmp/converts ]; do sleep 1; done', timeout=300)
+    _room.add_thin(node, 'filler')
+    node.run(f'dd if=/dev/zero of=/dev/{_pool.GROUP}/filler bs=1M count=24 oflag=direct')
+    fails(command, 'needs up to')
+    has_only(node, 'db')
 
 
 def overfull(lab, node):
     """The writes wait for room, and a signal still ends the restore."""
     lab.allow(*_room.SAYS, r'^raftblk.*restoring-db2')
     _room.wait_less(node)
-    _room.add_thin(node, 'filler')
-    node.run(f'dd if=/dev/zero of=/dev/{_pool.GROUP}/filler bs=1M count=24 oflag=direct')
     await_percent(node, 65, 79)
     words = f'restore {DIR} {POOL}/db2 {ONE}'
     refused(node, words, 'needs up to', 1)
@@ -97,6 +109,6 @@ def overfull(lab, node):
 def run(lab):
     node = _pool.form(lab)
     node.push_program('/usr/bin/qemu-img')
-    for part in manual, last_step, nearly_full, overfull:
+    for part in manual, last_step, nearly_full, room_is_taken, overfull:
         lab.say(part.__name__.replace('_', ' '))
         part(lab, node)

@@ -10,20 +10,25 @@
 #include <string.h>
 
 #include "../../backup/restore.h"
+#include "../../lib/clock.h"
 #include "../../lib/error.h"
 #include "../../lib/file.h"
 #include "../../lib/signals.h"
 #include "../../lib/size.h"
+#include "../../lib/terminal.h"
 #include "../../lib/text.h"
 #include "../local/store.h"
 #include "../plan/room.h"
 #include "admin.h"
 
 #define STAGING_PREFIX	"restoring-"
+#define ROOM_CHECK_MS	3000
 
 /**
  * struct restoration - a restore that is under way
  * @wanted: the volume that it is to make
+ * @force: it may fill a thin pool
+ * @checked_at: when it has last looked at the room
  * @filled: @staging has all data
  * @snap: of @staging, from then on
  */
@@ -32,6 +37,8 @@ struct restoration {
 	const struct restore *from;
 	const struct pool_volume *wanted;
 	const struct placement *where;
+	bool force;
+	u64 checked_at;
 	struct pool_volume staging;
 	bool filled;
 	struct pool_snapshot snap;
@@ -85,34 +92,49 @@ static int check_names(const struct restoration *r)
 	return pool_refused(p, name, snapshot_of_volume(p->catalog, name) ? -ENOTEMPTY : 0);
 }
 
-/* A thin pool that runs full stops the other volumes too.  Both volumes need room for a log. */
-static int check_room(const struct restoration *r, const struct pool_volume *v)
+/* A thin pool that runs full stops the other volumes too.  @v still needs @data, and @logs logs. */
+static int check_room(const struct restoration *r, const struct pool_volume *v, u64 data, u32 logs)
 {
 	const struct pool *p = r->p;
 	const struct pool_snapshot layout = {
 		.size = v->size, .log_bytes = v->log_bytes, .large = v->large,
 	};
-	u64 bytes = r->from->data_bytes + 2 * room_log_bytes(&layout);
+	u64 bytes = data + logs * room_log_bytes(&layout);
 
 	volume_for_each_place(place, v) {
 		const struct pool_machine *m = catalog_machine(p->catalog, place->machine);
 
-		if (m && !room_for_log(m, bytes))
-			return fail(REFUSED(NO_ROOM), "%s/%s needs up to %s, but the thin pool of %s has %s and is "
-				    "%u %% full. Make room, or name other machines with --on. --force tries "
-				    "anyway; if the thin pool runs full, all copies in it stop", p->name, v->name,
-				    SIZE_TEXT(bytes), pool_host(p, m->id),
-				    SIZE_TEXT(m->space.bytes), m->space.data);
+		if (r->force || !m || room_for_log(m, bytes))
+			continue;
+		progress_end();
+		return fail(REFUSED(NO_ROOM), "%s/%s needs up to %s, but the thin pool of %s has %s and is "
+			    "%u %% full. Make room, or name other machines with --on. --force tries anyway; if "
+			    "the thin pool runs full, all copies in it stop", p->name, r->wanted->name,
+			    SIZE_TEXT(bytes), pool_host(p, m->id), SIZE_TEXT(m->space.bytes), m->space.data);
 	}
 	return EXIT_OK;
 }
 
-static int check_pool(const struct restoration *r, bool force)
+/* The staging volume and its clone each need a log. */
+static int check_pool(const struct restoration *r)
 {
 	struct pool_volume planned = *r->wanted;
 
 	return store_read(r->p) ?: check_names(r) ?: pooled_plan(r->p, &planned, r->where) ?:
-	       force ? EXIT_OK : check_room(r, &planned);
+	       check_room(r, &planned, r->from->data_bytes, 2);
+}
+
+/* Other volumes and other restores take room meanwhile. */
+static int check_room_again(void *arg, u64 left)
+{
+	struct restoration *r = arg;
+	const struct pool_volume *v;
+
+	if (now_ms() < r->checked_at + ROOM_CHECK_MS)
+		return EXIT_OK;
+	v = pool_poll(r->p) ? catalog_volume(r->p->catalog, r->staging.uuid) : NULL;
+	r->checked_at = now_ms();
+	return v ? check_room(r, v, left, 1) : EXIT_OK;
 }
 
 /* ---- the staging volume ---- */
@@ -145,7 +167,7 @@ static int fill_staging(struct restoration *r)
 {
 	int fd __close = -1;
 	int ret = pooled_attach(r->p, r->staging.name) ?: open_staging(r, &fd) ?:
-		  restore_write(r->from, fd);
+		  restore_write(r->from, fd, &(struct convert_watch){ check_room_again, r });
 
 	if (ret)
 		return ret;
@@ -209,12 +231,12 @@ static int run(struct restoration *r)
 int pooled_restore(struct pool *p, const struct restore *from, const struct pool_volume *v,
 		   const struct placement *where, bool force)
 {
-	struct restoration r = { p, from, v, where, .staging = *v, .snap.name = "complete" };
+	struct restoration r = { p, from, v, where, force, .staging = *v, .snap.name = "complete" };
 	int ret;
 
 	name_staging(r.staging.name, v->name);
 	/* Reading the files may take hours, so check the pool before and after. */
-	ret = check_pool(&r, force) ?: restore_check(from) ?: check_pool(&r, force);
+	ret = check_pool(&r) ?: restore_check(from) ?: check_pool(&r);
 	if (ret)
 		return ret;
 	signals_defer(NULL);
