@@ -267,6 +267,8 @@ static int join_with_group(struct target *t, struct joiner *j)
 		return fail(REFUSED(UNSUPPORTED), "volume '%s' has no shards; give a device instead of --vg", s->name);
 	if (!ret && replaces)
 		ret = check_replaces_itself(j);
+	if (!ret && replaces && pool_has_rejoined(t->nl, s, &j->join))
+		return pool_resume_rejoin(t->nl, s, &q);
 	ret = ret ?: check_place(&j->join, s);
 	if (!ret && replaces)
 		ret = pool_prepare_rejoin(t->nl, s, &q, confirm);

@@ -24,6 +24,11 @@ LONG = True
 
 LVM = 'DM_DISABLE_UDEV=1 lvm'       # no udev runs here
 DRIVER = '/sys/bus/virtio/drivers/virtio_blk'
+# It stands in for LVM.
+BREAKS = f'''#!/bin/sh
+! grep -qsx {POOL} /sys/block/raftblk*/raftblk/name || exec kill -9 $(cat /tmp/join.pid)
+PATH=${{PATH#*:}} exec lvm "$@"
+'''
 
 
 def thin_volumes(node):
@@ -72,6 +77,16 @@ def refusals(n1, n3):
     return f'{join} --force'
 
 
+def break_off(n1, n3, join):
+    """Kill the command at its first call of LVM after the new root has started."""
+    n3.run('mkdir -p /tmp/bin && cat >/tmp/bin/lvm && chmod +x /tmp/bin/lvm', input=BREAKS)
+    said = n3.run(f'PATH=/tmp/bin:$PATH; echo $$ >/tmp/join.pid; exec {join}', check=False,
+                  timeout=300)
+    expect(f'the join is killed ({said.err})', said.rc >= 128 or said.rc < 0)
+    n1.lab.wait(lambda: [m['id'] for m in n1.status(POOL)['members']] == [1, 2, 4], 60,
+                'the old root to leave', every=2)
+
+
 def votes_are_lost(lab):
     n1, _, n3 = lab
     for name in 'db', 'one':
@@ -83,6 +98,8 @@ def votes_are_lost(lab):
     write(n1, device, 1, 'c')
     join = refusals(n1, n3)
     before = thin_volumes(n3)
+    break_off(n1, n3, join)
+    shell_refused(n3, join.replace(' --force', ''), 'was not set back, add --force')
     said = type_on(n3, join).err
     _pool.start_tend(n3)
     expect('the thin volumes', thin_volumes(n3), before)

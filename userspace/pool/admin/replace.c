@@ -242,7 +242,8 @@ static int await_replacement(struct pool *p, u32 old)
 		if (!pool_look_at_root(p) && !sight_machine(p->sight, old) &&
 		    p->root->config_index <= p->root->commit)
 			return EXIT_OK;
-	return fail(EXIT_TIMEOUT, "node %u has not left the pool yet; see 'raftblk status %s'", old, p->name);
+	return fail(EXIT_TIMEOUT, "node %u has not left the pool yet. When 'raftblk status %s' no longer "
+		    "lists it, run this command again", old, p->name);
 }
 
 static int finish(struct nl *nl, const char *name, u32 old)
@@ -271,6 +272,37 @@ int pool_rejoin(struct nl *nl, const struct raftblk_super *s, const struct root_
 
 	signals_defer(&before);
 	ret = root_join(nl, s, q) ?: finish(nl, s->name, q->join->replaces);
+	sigprocmask(SIG_SETMASK, &before, NULL);
+	return ret;
+}
+
+/* ---- after a break ---- */
+
+bool pool_has_rejoined(struct nl *nl, const struct raftblk_super *s, const struct join *join)
+{
+	struct nl_volume *root __put = volume_or_empty(nl, VOLUME_GROUP(s->name));
+
+	return root->is_pool && !strcmp(root->uuid, UUID_TEXT(s->uuid)) &&
+	       root->node_id > join->replaces && raftblk_config_votes(&join->config, root->node_id) &&
+	       raftblk_config_has_left(&join->config, join->replaces);
+}
+
+int pool_resume_rejoin(struct nl *nl, const struct raftblk_super *s, const struct root_join *q)
+{
+	int lock __close = pool_lock_early(s->name);
+	struct lvm_listing l __listing = { 0 };
+	const struct lv *thin;
+	sigset_t before;
+	struct lvm lvm;
+	int ret = lvm_read(&lvm, s->uuid, q->vg) ?: lvm_list(&l, &lvm.vg);
+
+	thin = ret ? NULL : stock_of_pool(&l, LV_THIN_POOL, s->uuid);
+	if (thin && !q->force)
+		ret = kept_check(nl, &l, thin, q->join->replaces);
+	if (ret)
+		return ret;
+	signals_defer(&before);
+	ret = pool_welcome(nl, s->name) ?: finish(nl, s->name, q->join->replaces);
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	return ret;
 }

@@ -62,8 +62,8 @@ static int confirm(const char *name, bool stays, const struct content *c,
 		 "This machine keeps its other root of the pool '%s'. This root is removed, " :
 		 "This machine leaves the pool '%s'. Its root is removed, ", name);
 	text_add(warning, sizeof(warning), q->keep_copies ?
-		 "and its thin pool stays, with %u cop%s of volumes. A copy is of use again only after "
-		 "'raftblk join' and 'raftblk rescue'." : c->others ? "with %u cop%s of volumes." :
+		 "and its thin pool stays, with %u cop%s of volumes. To use them again, see \"A new root\" "
+		 "in " DOCUMENTS "/recovery-disk.md." : c->others ? "with %u cop%s of volumes." :
 		 "and so is its thin pool, with %u cop%s of volumes.",
 		 c->copies, c->copies == 1 ? "y" : "ies");
 	if (c->only)
