@@ -37,4 +37,7 @@ CORRECTIONS = (
     Difference('0.2', 'A command needs `--force`'),
     Difference('0.3', 'A rollback ends with exit code 4'),
     Difference('0.4', '`NNNN.qcow2.sha256`'),
+    Difference('0.4', 'A move or fewer copies fail'),
+    Difference('0.4', '`rescue --name` refuses a volume that works'),
+    Difference('0.4', 'An export does not start'),
 )

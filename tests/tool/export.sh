@@ -86,6 +86,7 @@ refused "a bad value in a drop-in" 1 "cannot be one NQN" start "" HOSTS='nqn.a;n
 
 start "$H" && echo ADDR=10.0.0.1 >> $FILE
 refused "check names a mistake" 1 "line 2" sh script check vol0
+refused "and a volume without settings" 1 "does not exist" sh script check vol9
 check "and leaves the export" test -e "$NVMET/ports/4420"
 check "bad settings do not hinder a stop" env PORT=x sh script stop vol0
 check "which removes the export" test ! -e "$NVMET/ports/4420"
