@@ -30,17 +30,19 @@ bool blocks_keep(const struct volume *v, u32 id)
 	for_each_member(m, &v->group)
 		if (m->id == id)
 			machine = m->machine;
+	if (!machine)
+		return false;
 	for_each_member(m, &v->group) {
 		if (m->id == id)
 			continue;
-		if (m->replaces == id && m->machine == machine)
+		if (m->replaces == id && node_of(m->machine)->port == node_of(machine)->port)
 			return false;
 		if (blocks_are_lost(member_copy(v, m)))
 			lost = true;
 		else if (heard(v, m))
 			return false;
 	}
-	return lost && machine && node_of(machine)->in_pool;
+	return lost;
 }
 
 static bool has_source(const struct volume *v)
@@ -73,6 +75,11 @@ static void mend(struct replica *copy)
 static void end_verify(struct volume *v)
 {
 	v->verify_until = 0;
+	v->verified_in_part = v->misses_verify;
+	v->misses_verify = false;
+	v->found_differing = v->differs;
+	if (v->verified_in_part)
+		return;
 	for_each_member(m, &v->group) {
 		struct replica *copy = heard(v, m);
 
@@ -239,10 +246,34 @@ void blocks_final_fewer(struct node *admin)
 		return;
 	fail_reads(v, FOR_EVER, false);
 	mend(member_copy(v, &v->group.member[rnd(v->group.nr)]));
+	v->misses_verify = chance(300);
 	command_copies(admin, v, rnd_range(1, v->copies - 1));
 	await_command(admin);
 	run_for(REPORTED_MS);
 	if (!has_source(v))
 		wrong("'%s' has cost a block", admin->command.line);
 	blocks_rewrite(v);
+}
+
+/* In a pool that is well: the copies differ, and nobody knows that yet. */
+void blocks_final_differing(struct node *admin)
+{
+	struct volume *v = story_volume();
+	u32 before;
+
+	if (!v || v->copies == 1)
+		return;
+	before = v->group.nr;
+	v->differs = true;
+	command_copies(admin, v, rnd_range(1, v->copies - 1));
+	await_command(admin);
+	if (v->group.nr < before)
+		wrong("'%s' frees a copy that may be the right one", admin->command.line);
+	count.differing_kept += v->found_differing;
+	v->differs = v->found_differing = false;
+}
+
+void blocks_lose_all(struct volume *v)
+{
+	fail_reads(v, FOR_EVER, true);
 }

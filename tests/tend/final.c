@@ -234,6 +234,9 @@ void final(void)
 		settle(true);
 		blocks_final_fewer(administrator());
 		settle(true);
+		if (chance(200))
+			blocks_final_differing(administrator());
+		settle(true);
 	}
 	if (w.crowded) {
 		room_final();

@@ -123,6 +123,8 @@ static void describe_copy(struct nl_volume *vol, struct volume *v, const struct 
 		describe_leader(vol, v, &v->group);
 		vol->verify.running = v->verifier == n && v->verify_until;
 		vol->verify.has.ended = v->verifier == n && !v->verify_until;
+		vol->verify.in_part = vol->verify.has.ended && v->verified_in_part;
+		vol->verify.differ = vol->verify.has.ended && v->found_differing;
 	} else if (copy->state == COPY_UP && w.now < copy->deposed_until) {
 		describe_leader(vol, v, &copy->view);
 	} else {

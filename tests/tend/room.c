@@ -137,12 +137,17 @@ void room_final(void)
 		return;
 	copy->ready_at = w.now + SLOW_FILL_MS;
 	copy->used = 0;
+	/* Then the leader does not let the new copy go. */
+	if (chance(300))
+		blocks_lose_all(v);
 	n->thin_bytes = room_used(n) + 4 * v->used;
 	n->foreign_bytes = 4 * v->used - v->used * 2 / 3;
 	for (u64 until = w.now + SLOW_FILL_MS; w.now < until; run_for(SECOND))
 		if (room_used(n) >= n->thin_bytes)
 			wrong("the rebuild of v%u fills the thin pool of n%u", v->nr, n->id);
 	count.rebuilds_stopped++;
+	count.copies_parked += copy->lv && copy->state == COPY_DOWN;
+	blocks_rewrite(v);
 	room_for_all();
 	run_for(2 * LISTED_MS);
 }

@@ -174,6 +174,8 @@ struct snapshot {
  * @shared: another machine has asked to join
  * @writes: its last write.  Writes are numbered through all volumes, so this names its content
  * @verifier, @verify_until: the leader that has begun the last comparison, and when that ends
+ * @misses_verify, @verified_in_part: the next comparison leaves members out; the last one has
+ * @differs, @found_differing: its copies differ; the last comparison has found that
  * @fenced_at: for each node, the entry that has fenced it, or 0
  * @from, @replaces, @before: what the command for a clone or a rollback has meant
  * @founders, @made, @begun: a bit for each founder of a clone; if it has had its copy; if that ran
@@ -207,6 +209,8 @@ struct volume {
 	u64 changed_at;
 	struct node *verifier;
 	u64 verify_until;
+	bool misses_verify, verified_in_part;
+	bool differs, found_differing;
 	struct pause pause;
 
 	struct snapshot *from;
@@ -470,7 +474,8 @@ static inline bool mishap(void)
 	X(rollbacks_stale) X(fences_lifted) X(followed) X(followed_past_one) \
 	X(blocks_missed) X(blocks_returned) X(moves_kept) X(removals_kept) X(blocks_given_up) \
 	X(copies_pinned) X(rebuilds_stopped) X(room_advised) X(images_given_up) X(dry_runs) \
-	X(verifies) X(blocks_found) X(busy_creates) X(images_accepted)
+	X(verifies) X(blocks_found) X(busy_creates) X(images_accepted) X(differing_kept) \
+	X(copies_parked)
 
 #define AS_FIELD(name) u64 name;
 extern struct counters { COUNTERS(AS_FIELD) } count;
@@ -572,6 +577,8 @@ void blocks_check_renewed(const struct volume *v, const struct node *n);
 void blocks_tidy(struct node *admin);
 void blocks_final_move(struct node *admin);
 void blocks_final_fewer(struct node *admin);
+void blocks_final_differing(struct node *admin);
+void blocks_lose_all(struct volume *v);
 
 /* room.c */
 

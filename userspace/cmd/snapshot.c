@@ -120,8 +120,10 @@ static int delete_on(struct pool *p, const struct args *a, const struct pool_sna
 		  snapshots_give_up(p, snap, a->nr_pos - 1, machine);
 
 	for (int i = 1; !ret && i < a->nr_pos; i++)
-		printf("snapshot '%s' is deleted on %s, and stays on the other machines\n", a->pos[i],
-		       pool_host(p, machine));
+		printf(snapshot_taker(&snap[i - 1], machine) ?
+		       "snapshot '%s' is deleted on %s, and stays on the other machines\n" :
+		       "snapshot '%s' is not on %s, so nothing was deleted\n",
+		       a->pos[i], pool_host(p, machine));
 	return ret;
 }
 

@@ -79,12 +79,12 @@ const char *pooled_lost_text(const struct pool *p, const struct pool_volume *v, 
 
 int pooled_refuse_kept(const struct pool *p, const struct pool_volume *v)
 {
-	const struct place *kept = lost_keeps_copy(p->sight, p->catalog, v);
 	const struct place *lacking = lost_by_all(p->sight, p->catalog, v);
+	u32 kept = lost_keeps_copy(p->sight, p->catalog, v);
 
 	return fail(REFUSED(LAST_COPY), "%s/%s keeps its old copy on %s, because %s. The old copy goes by "
 		    "itself when it has sent those blocks, or when they are written again. 'raftblk balance "
-		    "%s/%s --force' gives them up", p->name, v->name, pool_host(p, kept->machine),
+		    "%s/%s --force' gives them up", p->name, v->name, pool_host(p, kept),
 		    LOST_TEXT(p, v, lacking->machine), p->name, v->name);
 }
 

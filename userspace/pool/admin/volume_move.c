@@ -246,6 +246,14 @@ static void await_reports(struct pool *p, struct job *j)
 		poll_job(p, j);
 }
 
+static bool is_replaced(const struct raftblk_config *config, u32 id)
+{
+	for (const struct raftblk_member *m = config->member; m < config->member + config->nr; m++)
+		if (m->replaces == id)
+			return true;
+	return false;
+}
+
 /* Let all copies go that are not wanted.  A failure shows as a job that does not get on. */
 static void give_up_blocks(struct pool *p, const struct pool_volume *v)
 {
@@ -254,7 +262,8 @@ static void give_up_blocks(struct pool *p, const struct pool_volume *v)
 	if (ask_members_of(p->nl, POOLED_GROUP(p->name, v->uuid), &config))
 		return;
 	for (const struct raftblk_member *m = config.member; m < config.member + config.nr; m++)
-		if (volume_place(v, m->machine) && !volume_wants(v, m->machine))
+		if (volume_place(v, m->machine) ? !volume_wants(v, m->machine) :
+						  is_replaced(&config, m->id))
 			copy_ask_removal(p, v, m->id, GIVE_UP_BLOCKS);
 }
 
@@ -309,6 +318,8 @@ static int give_up(struct pool *p, struct job *j)
 	     outcome(j), p->name);
 	if (j->to)
 		tell(p, j->to);
+	if (j->verifier)
+		pool_tell_known_trouble(p, j->verifier);
 	volume_for_each_place(place, &j->v)
 		if (place->wanted && place->machine != j->to && !place_is_good(p->sight, place))
 			tell(p, place->machine);
@@ -396,7 +407,7 @@ int pooled_move(struct pool *p, const struct pool_volume *v, u32 from, u32 to, b
 int pooled_give_up_blocks(struct pool *p, const struct pool_volume *v, bool dry_run)
 {
 	struct job j = { .v = *v, .before = *v, .copies = v->copies, .force = true };
-	const struct place *kept = lost_keeps_copy(p->sight, p->catalog, v);
+	u32 kept = lost_keeps_copy(p->sight, p->catalog, v);
 	int ret;
 
 	if (!kept) {
@@ -407,7 +418,7 @@ int pooled_give_up_blocks(struct pool *p, const struct pool_volume *v, bool dry_
 	ret = dry_run ? EXIT_OK : finish_job(p, &j);
 	if (!ret)
 		printf("%s/%s %s no copy on %s\n", p->name, v->name, dry_run ? "would have" : "has",
-		       pool_host(p, kept->machine));
+		       pool_host(p, kept));
 	return ret;
 }
 

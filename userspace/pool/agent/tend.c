@@ -56,11 +56,28 @@ static int grow(struct pool *p, const struct pool_volume *v)
 
 static int begin_verify(struct pool *p, const struct pool_volume *v)
 {
-	int err = nl_verify(p->nl, GROUP_OF(pool_copy_up(p, v->uuid)), false, 0);
+	int err;
 
+	/* Only a person can say which copy is right. */
+	if (memory_began_verify(p->memory, v->uuid) && sight_copy(p->sight, v->uuid)->differs)
+		return fail(REFUSED(DAMAGED), "%s/%s: its copies differ, so none leaves; 'raftblk help verify' "
+			    "says what to do", p->name, v->name);
+	err = nl_verify(p->nl, GROUP_OF(pool_copy_up(p, v->uuid)), false, 0);
 	if (!err)
 		memory_note_verify(p->memory, v->uuid, now_ms());
 	return pooled_fail(p, v->name, err);
+}
+
+/* The leader keeps even a new copy while the others have lost blocks.  Then it has to rest. */
+static int give_up_copy(struct pool *p, const struct pool_volume *v, u32 id)
+{
+	int err = copy_ask_removal(p, v, id, KEEP_BLOCKS);
+
+	if (err != -ENODATA)
+		return pooled_fail(p, v->name, err);
+	return copy_take_down(p, v->uuid, false) ?:
+	       fail(REFUSED(NO_ROOM), "%s/%s: its new copy has stopped, because it would fill the thin pool",
+		    p->name, v->name);
 }
 
 static int free_snapshot(struct pool *p, const u8 *uuid)
@@ -129,8 +146,9 @@ static int do_chore(struct pool *p, const struct chore *chore, const struct pool
 	case CHORE_FOLLOW:
 		return devices_end(p, chore->uuid, volume_heir(p->catalog, v, p->self));
 	case CHORE_DROP:
-	case CHORE_GIVE_UP:
 		return pooled_fail(p, v->name, copy_ask_removal(p, v, chore->member, KEEP_BLOCKS));
+	case CHORE_GIVE_UP:
+		return give_up_copy(p, v, chore->member);
 	case CHORE_FREE:
 		return free_copy(p, chore->uuid, v);
 	case CHORE_FREE_IF_LEFT:

@@ -396,7 +396,7 @@ int copy_renew(struct pool *p, const struct pool_volume *v, bool *refused)
 
 /* ---- starting and freeing one ---- */
 
-static int take_down(struct pool *p, const u8 *uuid, bool force)
+int copy_take_down(struct pool *p, const u8 *uuid, bool force)
 {
 	struct nl_volume *vol = pool_copy_up(p, uuid);
 	int err = vol ? member_down(p->nl, GROUP_OF(vol), force) : 0;
@@ -445,7 +445,8 @@ int copy_start(struct pool *p, const u8 *uuid, int *refusal)
 	if (!lv)
 		return fail(EXIT_ERROR, "LVM does not list the copy of the volume %s; see 'lvs' and 'pvs'",
 			    format_uuid(uuid, text));
-	return take_down(p, uuid, false) ?: (lv->active ? EXIT_OK : thin_activate(p->thin, lv)) ?:
+	return copy_take_down(p, uuid, false) ?:
+	       (lv->active ? EXIT_OK : thin_activate(p->thin, lv)) ?:
 	       check_super(p, lv, refusal) ?: check_trust(p, lv, refusal) ?:
 	       member_up_pooled(p->nl, lv->path, refusal);
 }
@@ -461,7 +462,7 @@ int copy_free(struct pool *p, const u8 *uuid, bool force, const char *ground)
 {
 	const struct lv *lv = thin_find(p->thin, uuid);
 
-	return take_down(p, uuid, force) ?: lv ? copy_remove_lv(p, lv, ground) : EXIT_OK;
+	return copy_take_down(p, uuid, force) ?: lv ? copy_remove_lv(p, lv, ground) : EXIT_OK;
 }
 
 /*

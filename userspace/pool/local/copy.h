@@ -52,7 +52,10 @@ int copy_start(struct pool *p, const u8 *uuid, int *refusal);
 int copy_ask_removal(struct pool *p, const struct pool_volume *v, u32 id,
 		     enum lost_blocks_choice choice);
 
-/* Take it down, and remove its logical volume.  @force: even if its device is open */
+/* Take it down, if it is up.  @force: even if its device is open */
+int copy_take_down(struct pool *p, const u8 *uuid, bool force);
+
+/* The same, and remove its logical volume. */
 int copy_free(struct pool *p, const u8 *uuid, bool force, const char *ground);
 
 /* Remove a copy that is down, a snapshot or a draft.  The log gets its name and the @ground. */

@@ -117,7 +117,9 @@ static void look_at_group(struct sight_copy *copy, struct nl_volume *vol)
 	copy->settled = vol->config_index <= vol->commit;
 	copy->size = vol->size;
 	copy->verifying = vol->verify.running;
-	copy->verified = vol->verify.has.ended && !vol->verify.running && !vol->verify.status;
+	copy->differs = !vol->verify.running && vol->verify.differ != vol->verify.mended;
+	copy->verified = vol->verify.has.ended && !vol->verify.running && !vol->verify.status &&
+			 !vol->verify.in_part && !copy->differs;
 	list_for_each(m, vol->members) {
 		if (!(m->flags & RAFTBLK_MEMBER_OLD) != !(m->flags & RAFTBLK_MEMBER_NEW))
 			copy->settled = false;
@@ -206,6 +208,7 @@ static void look_at_copies(struct pool *p)
 	s->knows_copies = !thin_refresh(p->thin, p->uuid, p->root->path);
 	s->missing_disk = p->thin->missing_disk;
 	s->space = p->thin->space;
+	s->space_at = p->thin->read_at;
 	s->usage = p->thin->usage;
 	s->sector_size = s->sector_size ?: device_sector_size(p->root->path);
 	for (u32 i = 0; i < p->thin->nr; i++)

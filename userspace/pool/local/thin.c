@@ -15,7 +15,7 @@
 
 /* With many copies, to ask LVM takes long.  The longer it takes, the longer its answer serves. */
 #define FRESH_MIN_MS	2000
-#define FRESH_MAX_MS	29000
+#define FRESH_MAX_MS	(SPACE_FRESH_MS - 1000)
 #define FRESH_FACTOR	50
 
 #define POOL_PERCENT	90		/* of the free space.  The rest is for emergencies */

@@ -41,7 +41,8 @@ static bool add(struct list *l, enum chore_kind kind, const u8 *uuid, u32 member
 
 static bool has_room(const struct list *l, const struct pool_volume *v)
 {
-	return room_for_rebuild(l->c, v, l->s->self, l->pending);
+	return l->s->now < l->s->space_at + SPACE_FRESH_MS &&
+	       room_for_rebuild(l->c, v, l->s->self, l->pending);
 }
 
 /* Each copy that is filled from the others begins here.  Only a ready volume's is a rebuild. */
@@ -62,10 +63,8 @@ static void add_filling(struct list *l, enum chore_kind kind, const struct pool_
  * Return a member that is not wanted and can be spared, or 0.  A good one goes last, because the
  * majority may need it until the others have gone.
  */
-static u32 member_to_drop(const struct list *l, const struct pool_volume *v,
-			  const struct sight_group *g)
+static u32 member_to_drop(const struct pool_volume *v, const struct sight_group *g)
 {
-	bool lacks_blocks = lost_by_all(l->s, l->c, v);
 	u32 voters = 0, good = 0, spare = 0;
 
 	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
@@ -73,8 +72,7 @@ static u32 member_to_drop(const struct list *l, const struct pool_volume *v,
 		good += m->seen == SEEN_GOOD && volume_wants(v, m->machine);
 	}
 	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
-		if (volume_wants(v, m->machine) || group_replaces(g, m->id) ||
-		    (lacks_blocks && sight_machine(l->s, m->machine)))
+		if (volume_wants(v, m->machine) || group_replaces(g, m->id))
 			continue;
 		if (!seen_votes(m->seen) || (m->seen == SEEN_BAD && voters > v->copies))
 			return m->id;
@@ -105,22 +103,29 @@ static bool all_answer(const struct sight_group *g)
 
 /*
  * No new copy takes the place of this member, so nobody has read the blocks of those that stay.  A
- * comparison repairs the blocks that a disk cannot read, or else makes them known as lost.
+ * comparison repairs the blocks that a disk cannot read, or else makes them known as lost.  A copy
+ * that does not work cannot take part, so it goes without one if two good ones stay.
  */
 static bool needs_verify(const struct list *l, const struct sight_copy *copy, u32 leaving)
 {
 	const struct sight_group *g = &copy->group;
+	bool began = memory_began_verify(l->m, copy->uuid);
+	enum seen seen = SEEN_ABSENT;
+	u32 good = 0;
 
-	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++)
-		if (m->id == leaving && m->seen == SEEN_GOOD)
-			return !copy->verified || !memory_began_verify(l->m, copy->uuid);
-	return false;
+	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
+		good += m->seen == SEEN_GOOD;
+		seen = m->id == leaving ? m->seen : seen;
+	}
+	if (!seen_votes(seen) || (began && copy->verified))
+		return false;
+	return seen == SEEN_GOOD || good < 2 || (began && copy->verifying);
 }
 
 static void add_for_group(struct list *l, const struct pool_volume *v,
 			  const struct sight_copy *copy)
 {
-	u32 spare = member_to_drop(l, v, &copy->group);
+	u32 spare = lost_by_all(l->s, l->c, v) ? 0 : member_to_drop(v, &copy->group);
 
 	if (copy->lacks_features && all_answer(&copy->group))
 		add(l, CHORE_UPGRADE, v->uuid, 0);
@@ -184,6 +189,16 @@ static bool is_filling(const struct sight *s, const struct pool_volume *v,
 	return copy->learner && p && p->seen != SEEN_WAITING;
 }
 
+/* CHORE_GIVE_UP stops a new copy that its leader keeps for the lost blocks of the others. */
+static bool is_parked(const struct list *l, const struct pool_volume *v,
+		      const struct sight_copy *copy)
+{
+	const struct place *p = v ? volume_place(v, l->s->self) : NULL;
+
+	return copy->state == COPY_DOWN && p && p->seen != SEEN_ABSENT && !seen_votes(p->seen) &&
+	       lost_elsewhere(l->c, v, l->s->self) && !has_room(l, v);
+}
+
 /* A copy hears that it has left only from members that it knows, and those may all have left. */
 static bool may_have_left(const struct list *l, const struct pool_volume *v,
 			  const struct sight_copy *copy)
@@ -229,6 +244,8 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 		add_filling(l, CHORE_RENEW, v);
 	else if (is_filling(l->s, v, copy) && !room_fits(&l->s->space, l->pending, ROOM_FILLING))
 		add(l, CHORE_GIVE_UP, copy->uuid, copy->learner);
+	else if (is_parked(l, v, copy))
+		return;
 	/* A machine gives up its place only without a copy, so one without a place is old. */
 	else if (copy_awaits_pool(l->s, l->c, copy) || (copy->alone && v && !p))
 		return;

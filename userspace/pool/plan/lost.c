@@ -44,16 +44,25 @@ const struct place *lost_by_all(const struct sight *s, const struct catalog *c,
 	return lacking;
 }
 
-const struct place *lost_keeps_copy(const struct sight *s, const struct catalog *c,
-				    const struct pool_volume *v)
+bool lost_elsewhere(const struct catalog *c, const struct pool_volume *v, u32 machine)
 {
-	const struct place *leaving = NULL;
+	volume_for_each_place(p, v)
+		if (p->machine != machine && lost_on(c, v, p->machine))
+			return true;
+	return false;
+}
+
+u32 lost_keeps_copy(const struct sight *s, const struct catalog *c, const struct pool_volume *v)
+{
+	u32 leaving = 0;
 
 	volume_for_each_place(p, v) {
 		if (place_is_arriving(p))
-			return NULL;
+			return 0;
 		if (!p->wanted && p->seen != SEEN_ABSENT && sight_machine(s, p->machine))
-			leaving = p;
+			leaving = p->machine;
+		else if (!leaving && p->seen == SEEN_WAITING && lost_on(c, v, p->machine))
+			leaving = LOST_FORMER_MACHINE;
 	}
-	return leaving && v->state == VOLUME_READY && lost_by_all(s, c, v) ? leaving : NULL;
+	return v->state == VOLUME_READY && lost_by_all(s, c, v) ? leaving : 0;
 }

@@ -23,8 +23,13 @@ const struct lost_blocks *lost_on(const struct catalog *c, const struct pool_vol
 const struct place *lost_by_all(const struct sight *s, const struct catalog *c,
 				const struct pool_volume *v);
 
-/* Return a copy that is to leave, and only stays because of lost_by_all(); or NULL. */
-const struct place *lost_keeps_copy(const struct sight *s, const struct catalog *c,
-				    const struct pool_volume *v);
+/* Has a copy on any machine but @machine lost blocks? */
+bool lost_elsewhere(const struct catalog *c, const struct pool_volume *v, u32 machine);
+
+/* Stands for a machine that has left the pool, or has got a new root.  No place names it. */
+#define LOST_FORMER_MACHINE	(~0U)
+
+/* Return the machine of a copy that is to leave, and only stays because of lost_by_all(); or 0. */
+u32 lost_keeps_copy(const struct sight *s, const struct catalog *c, const struct pool_volume *v);
 
 #endif /* RAFTBLK_TOOL_POOL_LOST_H */

@@ -39,8 +39,9 @@ static bool may_share_blocks(const struct catalog *c, const struct pool_volume *
 u64 room_of_rebuild(const struct catalog *c, const struct pool_volume *v, u32 machine)
 {
 	const struct place *p = volume_place(v, machine);
+	bool frees_as_much = p && p->own == OWN_BROKEN && seen_votes(p->seen);
 
-	return p && p->own == OWN_BROKEN && !may_share_blocks(c, v, machine) ? 0 : v->used;
+	return frees_as_much && !may_share_blocks(c, v, machine) ? 0 : v->used;
 }
 
 /* A machine that has reported no thin pool fails for that reason, and not for its room. */

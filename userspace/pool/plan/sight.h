@@ -9,6 +9,7 @@
 #include "../catalog/catalog.h"
 
 #define SIGHT_COPIES	1024
+#define SPACE_FRESH_MS	30000	/* no copy is begun on older figures of the thin pool */
 
 /**
  * struct sight_machine - a member of the root
@@ -59,7 +60,9 @@ enum copy_state {
  * @wants_to_lead: it names this machine's former node id, and is ready to lead and correct that
  * @leads: it leads, with a majority.  Only then do the fields below count
  * @settled: no change of @group is under way
- * @verifying, @verified: a comparison of the members runs; the last one has come to its end
+ * @verifying: a comparison of the members runs
+ * @verified: the last comparison has come to its end, with all members, and they agree
+ * @differs: the last comparison has found blocks that differ, and has not repaired them
  * @lacks_features: the pool was upgraded, but this volume was not
  */
 struct sight_copy {
@@ -80,6 +83,7 @@ struct sight_copy {
 	bool settled;
 	bool verifying;
 	bool verified;
+	bool differs;
 	bool lacks_features;
 	u64 size;
 	struct sight_group group;
@@ -119,6 +123,7 @@ struct sight_snapshot {
  * @catalog_is_damaged: the pool has answered, but the catalog cannot be used
  * @knows_copies: LVM has answered.  Otherwise a copy or snapshot that is not listed may exist.
  *	Never on a client
+ * @space_at: when LVM has reported @space
  */
 struct sight {
 	u32 self;
@@ -138,6 +143,7 @@ struct sight {
 	bool knows_copies;
 	enum missing_disk missing_disk;
 	struct thin_space space;
+	u64 space_at;
 	struct thin_usage usage;
 	u32 nr_copies;
 	struct sight_copy copy[SIGHT_COPIES];

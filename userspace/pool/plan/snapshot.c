@@ -54,11 +54,12 @@ u32 snapshot_count(const struct pool_snapshot *snap, enum take take)
 }
 
 /* A machine that is away may be dead, so it is no substitute for one that answers. */
-static bool has_substitute(const struct pool_snapshot *snap, const struct sight *s, u32 machine)
+static bool has_substitute(const struct pool_snapshot *snap, const struct sight *s, u32 machine,
+			   bool must_answer)
 {
 	snapshot_for_each_taker(t, snap)
 		if (t->machine != machine && t->take == TAKE_HAS &&
-		    (sight_hears(s, t->machine) || !sight_hears(s, machine)))
+		    (sight_hears(s, t->machine) || !must_answer))
 			return true;
 	return false;
 }
@@ -70,7 +71,7 @@ const struct pool_snapshot *snapshot_only_on(const struct catalog *c, const stru
 		const struct taker *t = snapshot_taker(&r->snapshot, machine);
 
 		if (r->snapshot.state == SNAPSHOT_GOOD && t && t->take == TAKE_HAS &&
-		    !has_substitute(&r->snapshot, s, machine))
+		    !has_substitute(&r->snapshot, s, machine, sight_hears(s, machine)))
 			return &r->snapshot;
 	}
 	return NULL;
@@ -266,7 +267,7 @@ int order_snapshot_give_up(struct catalog *c, const struct sight *s, const u8 *u
 		return 0;
 	if (snap->state != SNAPSHOT_GOOD || is_being_cloned(c, uuid))
 		return -EBUSY;
-	if (!has_substitute(snap, s, machine))
+	if (!has_substitute(snap, s, machine, true))
 		return -ENODATA;
 	t->take = TAKE_FAILED;
 	return 0;

@@ -312,9 +312,9 @@ static void judge_resize(struct finding *f)
 static void judge_lost_blocks(struct finding *f)
 {
 	const struct catalog *c = f->pool->catalog;
-	const struct place *kept = lost_keeps_copy(f->pool->sight, c, f->volume);
+	u32 kept = lost_keeps_copy(f->pool->sight, c, f->volume);
 	const struct lost_blocks *lost;
-	struct ids all = { 0 }, others = { 0 };
+	struct ids all = { 0 }, others = { 0 }, stopped = find(f, WANTED, STATE(STOPPED));
 
 	volume_for_each_place(p, f->volume) {
 		if (p->seen == SEEN_ABSENT || !lost_on(c, f->volume, p->machine))
@@ -334,8 +334,11 @@ static void judge_lost_blocks(struct finding *f)
 	advise(f, lost_by_all(f->pool->sight, c, f->volume) ? ADVICE_WRITE_BLOCKS :
 							      ADVICE_CHECK_DISK, .on = all);
 	if (kept) {
-		state(f, CONDITION_OLD_COPY_KEPT, .on = { 1, { kept->machine } });
+		state(f, CONDITION_OLD_COPY_KEPT, .on = { 1, { kept } });
 		advise(f, ADVICE_GIVE_UP_BLOCKS);
+	} else if (lost_by_all(f->pool->sight, c, f->volume) && stopped.nr) {
+		state(f, CONDITION_REBUILD_HELD, .on = stopped);
+		advise(f, ADVICE_OVERWRITE_BLOCKS);
 	}
 }
 

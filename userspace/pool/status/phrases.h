@@ -107,6 +107,7 @@
 	  "{amount} on") \
 	X(OTHERS_LACK_BLOCKS, ", and the copy on {each} has lost blocks too") \
 	X(OLD_COPY_KEPT, "the old copy on {each} stays, because it may have those blocks") \
+	X(REBUILD_HELD, "the copy on {each} is not built again, because it may have those blocks") \
 	X(COPY_TO_MOVE, "the copy on {each} is to move") \
 	X(CANNOT_MOVE, ", but no other machine can take it")
 
@@ -196,6 +197,7 @@
 	  "restore the files that have them") \
 	X(GIVE_UP_BLOCKS, "'raftblk balance {pool}/{volume} --force' lets the old copy go, and " \
 	  "gives up those blocks") \
+	X(OVERWRITE_BLOCKS, "the pool builds that copy again once those blocks are written") \
 	X(AWAIT_REPLACEMENT, "the pool replaces a copy that has not worked for {time}") \
 	X(AWAIT_REBUILD, "once the disk works, the pool restarts or rebuilds the copy on {each} " \
 	  "by itself") \
