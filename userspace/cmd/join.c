@@ -251,6 +251,26 @@ static int check_replaces_itself(struct joiner *j)
 	return EXIT_OK;
 }
 
+/* An earlier 'join --replace' may have broken off when the new root had joined. */
+static bool resumes(struct target *t, const struct joiner *j, const struct root_join *q, int *ret)
+{
+	const char *node = j->a->opt[OPT_REPLACE];
+	struct nl_volume *volumes __put = NULL, *root;
+	u32 old;
+
+	if (!node_is_id(node))
+		return false;
+	*ret = node_parse_id(node, &old) ?: target_connect(t, false) ?:
+	       nl_fail(t->nl, NULL, nl_get_all(t->nl, &volumes));
+	if (*ret)
+		return true;
+	root = list_find_text(volumes, uuid, UUID_TEXT(j->s.uuid));
+	if (!root || !pool_has_rejoined(root, old))
+		return false;
+	*ret = pool_resume_rejoin(t->nl, root, old, q);
+	return true;
+}
+
 static int join_with_group(struct target *t, struct joiner *j)
 {
 	const struct root_join q = {
@@ -261,14 +281,15 @@ static int join_with_group(struct target *t, struct joiner *j)
 	confirm_fn *confirm = j->a->opt[OPT_YES] ? confirm_unasked : confirm_name;
 	bool replaces = j->a->opt[OPT_REPLACE];
 	struct raftblk_super *s = &j->s;
-	int ret = ask_about_volume(t, j);
+	int ret = EXIT_OK;
 
+	if (replaces && resumes(t, j, &q, &ret))
+		return ret;
+	ret = ask_about_volume(t, j);
 	if (!ret && !s->shards && !raftblk_super_is_pool(s))
 		return fail(REFUSED(UNSUPPORTED), "volume '%s' has no shards; give a device instead of --vg", s->name);
 	if (!ret && replaces)
 		ret = check_replaces_itself(j);
-	if (!ret && replaces && pool_has_rejoined(t->nl, s, &j->join))
-		return pool_resume_rejoin(t->nl, s, &q);
 	ret = ret ?: check_place(&j->join, s);
 	if (!ret && replaces)
 		ret = pool_prepare_rejoin(t->nl, s, &q, confirm);

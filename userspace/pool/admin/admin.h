@@ -203,9 +203,9 @@ int pool_prepare_rejoin(struct nl *nl, const struct raftblk_super *s, const stru
 			confirm_fn *confirm);
 /* After that: root_join(), and bring up the copies that are left, and the attached devices. */
 int pool_rejoin(struct nl *nl, const struct raftblk_super *s, const struct root_join *q);
-/* Has this machine a root that has replaced the old one already?  Then finish what follows it. */
-bool pool_has_rejoined(struct nl *nl, const struct raftblk_super *s, const struct join *join);
-int pool_resume_rejoin(struct nl *nl, const struct raftblk_super *s, const struct root_join *q);
+/* Does @root work, and has the older node @old left?  Then finish what follows the join. */
+bool pool_has_rejoined(struct nl_volume *root, u32 old);
+int pool_resume_rejoin(struct nl *nl, struct nl_volume *root, u32 old, const struct root_join *q);
 
 /* wipe.c.  As wipe_device(), for the root of a pool or a copy in one. */
 int wipe_in_pool(struct device *dev, const struct raftblk_super *s, const struct wipe_request *q);

@@ -278,31 +278,34 @@ int pool_rejoin(struct nl *nl, const struct raftblk_super *s, const struct root_
 
 /* ---- after a break ---- */
 
-bool pool_has_rejoined(struct nl *nl, const struct raftblk_super *s, const struct join *join)
+bool pool_has_rejoined(struct nl_volume *root, u32 old)
 {
-	struct nl_volume *root __put = volume_or_empty(nl, VOLUME_GROUP(s->name));
-
-	return root->is_pool && !strcmp(root->uuid, UUID_TEXT(s->uuid)) &&
-	       root->node_id > join->replaces && raftblk_config_votes(&join->config, root->node_id) &&
-	       raftblk_config_has_left(&join->config, join->replaces);
+	list_for_each(m, root->members)
+		if (m->id == old)
+			return false;
+	return root->is_pool && root->quorum && own_is(root, RUNNING) && !member_is_client(root) &&
+	       old < root->node_id;
 }
 
-int pool_resume_rejoin(struct nl *nl, const struct raftblk_super *s, const struct root_join *q)
+int pool_resume_rejoin(struct nl *nl, struct nl_volume *root, u32 old, const struct root_join *q)
 {
-	int lock __close = pool_lock_early(s->name);
+	int lock __close = pool_lock_early(root->name);
 	struct lvm_listing l __listing = { 0 };
 	const struct lv *thin;
 	sigset_t before;
 	struct lvm lvm;
-	int ret = lvm_read(&lvm, s->uuid, q->vg) ?: lvm_list(&l, &lvm.vg);
+	u8 uuid[16];
+	int ret;
 
-	thin = ret ? NULL : stock_of_pool(&l, LV_THIN_POOL, s->uuid);
+	member_parse_hex(root->uuid, uuid, sizeof(uuid));
+	ret = lvm_read(&lvm, uuid, q->vg) ?: lvm_list(&l, &lvm.vg);
+	thin = ret ? NULL : stock_of_pool(&l, LV_THIN_POOL, uuid);
 	if (thin && !q->force)
-		ret = kept_check(nl, &l, thin, q->join->replaces);
+		ret = kept_check(nl, &l, thin, old);
 	if (ret)
 		return ret;
 	signals_defer(&before);
-	ret = pool_welcome(nl, s->name) ?: finish(nl, s->name, q->join->replaces);
+	ret = pool_welcome(nl, root->name) ?: finish(nl, root->name, old);
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	return ret;
 }
