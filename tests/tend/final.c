@@ -241,6 +241,8 @@ void final(void)
 	if (w.crowded) {
 		room_final();
 		settle(true);
+		room_final_snapshot();
+		settle(true);
 		story_busy_machine();
 		story_accepted_snapshot();
 		settle(true);

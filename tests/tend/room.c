@@ -118,6 +118,13 @@ void room_for_all(void)
 	}
 }
 
+/* Leave room for two thirds of @v. */
+static void crowd(struct node *n, const struct volume *v)
+{
+	n->thin_bytes = room_used(n) + 4 * v->used;
+	n->foreign_bytes = 4 * v->used - v->used * 2 / 3;
+}
+
 /* In a pool that is well: others take the room of a rebuild while that runs. */
 void room_final(void)
 {
@@ -140,8 +147,7 @@ void room_final(void)
 	/* Then the leader does not let the new copy go. */
 	if (chance(300))
 		blocks_lose_all(v);
-	n->thin_bytes = room_used(n) + 4 * v->used;
-	n->foreign_bytes = 4 * v->used - v->used * 2 / 3;
+	crowd(n, v);
 	for (u64 until = w.now + SLOW_FILL_MS; w.now < until; run_for(SECOND))
 		if (room_used(n) >= n->thin_bytes)
 			wrong("the rebuild of v%u fills the thin pool of n%u", v->nr, n->id);
@@ -150,4 +156,27 @@ void room_final(void)
 	blocks_rewrite(v);
 	room_for_all();
 	run_for(2 * LISTED_MS);
+}
+
+/* In a pool that is well: a copy is damaged, and a snapshot leaves no room for a new one. */
+void room_final_snapshot(void)
+{
+	for_each_snapshot(s) {
+		struct node *n = any_machine();
+		struct volume *v = s->volume;
+		struct replica *copy = &n->copy[v->nr];
+
+		if (s->deleted || s->orphan || v->deleted || v->orphan || v->copies < 3 ||
+		    v->used < GIB / 8 || !n->image[s->nr].counts || !copy_member(v, n))
+			continue;
+		crowd(n, v);
+		run_for(2 * LISTED_MS);
+		copy->spoilt = copy->unusable = true;
+		module_stop(copy);
+		run_for(2 * LISTED_MS);
+		verdict_follow();
+		room_for_all();
+		run_for(2 * LISTED_MS);
+		return;
+	}
 }

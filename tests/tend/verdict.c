@@ -260,7 +260,7 @@ static void log_in(void)
 	}
 }
 
-static void follow_until_well(void)
+void verdict_follow(void)
 {
 	for (u32 round = 0; round < ROUNDS; round++) {
 		u64 deadline = w.now + LAG_MS;
@@ -285,14 +285,14 @@ void verdict_check(void)
 	for_each_machine(n)
 		for (enum ailment a = 0; a < AILMENTS; a++)
 			n->ails_until[a] = ails(n, a) && LASTING >> a & 1 ? FOR_EVER : 0;
-	follow_until_well();
+	verdict_follow();
 	if (w.old_release) {
 		story_other_writer(admin);
-		follow_until_well();
+		verdict_follow();
 	}
 	/* By chance, a full thin pool is seldom the only fault. */
 	if (chance(300)) {
 		any_machine()->ails_until[chance(500) ? AIL_FULL : AIL_NEARLY_FULL] = FOR_EVER;
-		follow_until_well();
+		verdict_follow();
 	}
 }

@@ -590,6 +590,7 @@ void room_pin(struct node *n, const struct volume *v);
 void room_check_new_copy(const struct node *n, const struct volume *v);
 void room_for_all(void);
 void room_final(void);
+void room_final_snapshot(void);
 
 /* stories.c */
 struct volume *story_volume(void);
@@ -662,5 +663,7 @@ void final(void);
 
 /* verdict.c */
 void verdict_check(void);
+/* Follow the advice of status until that says OK. */
+void verdict_follow(void);
 
 #endif /* TEND_WORLD_H */

@@ -30,9 +30,11 @@ class Plant:
 PLANTS = (
     Plant('catalog', 1, 'a second .* is refused', (
         ('pool/local/store.c', 'return catalog_count(p->catalog, RECORD_DAMAGED);', 'return !p;'),
-        ('pool/catalog/blocks.c', 'if (b->shared && catalog_count(', 'if (false && catalog_count('))),
+        ('pool/catalog/blocks.c', 'if (b->shared && catalog_count(',
+         'if (false && catalog_count('))),
     Plant('superblocks', 1, 'the only copy is kept', (
-        ('pool/local/copy.c', 'return dev.bytes > HEAD_BYTES && end <= HEAD_BYTES;', 'return true;'),
+        ('pool/local/copy.c', 'return dev.bytes > HEAD_BYTES && end <= HEAD_BYTES;',
+         'return true;'),
         ('pool/plan/chores.c', '&& v && !(p && seen_votes(p->seen));', '&& (v || p || true);'),
         ('pool/agent/tend.c', 'chore->kind == CHORE_ATTACH;', 'chore->kind <= CHORE_FREE;'))),
     # The module probes only a device that the tool calls thin.
