@@ -283,8 +283,8 @@ bool pool_has_rejoined(struct nl_volume *root, u32 old)
 	list_for_each(m, root->members)
 		if (m->id == old)
 			return false;
-	return root->is_pool && root->quorum && own_is(root, RUNNING) && !member_is_client(root) &&
-	       old < root->node_id;
+	return root->is_pool && root->quorum && own_is(root, RUNNING) &&
+	       !member_is_client(root) && old < root->node_id;
 }
 
 int pool_resume_rejoin(struct nl *nl, struct nl_volume *root, u32 old, const struct root_join *q)

@@ -110,7 +110,8 @@ static int check_room(const struct restoration *r, const struct pool_volume *v, 
 		return fail(REFUSED(NO_ROOM), "%s/%s needs up to %s, but the thin pool of %s has %s and is "
 			    "%u %% full. Make room, or name other machines with --on. --force tries anyway; if "
 			    "the thin pool runs full, all copies in it stop", p->name, r->wanted->name,
-			    SIZE_TEXT(bytes), pool_host(p, m->id), SIZE_TEXT(m->space.bytes), m->space.data);
+			    SIZE_TEXT(bytes), pool_host(p, m->id), SIZE_TEXT(m->space.bytes),
+			    m->space.data);
 	}
 	return EXIT_OK;
 }
