@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What the users do with snapshots, and the faults that aim at those. */
+#include "../../userspace/pool/admin/admin.h"
 #include "snapshots.h"
 
 /* In @w.faults, between the bits of faults.c. */
@@ -104,6 +105,20 @@ static void lose_image(const struct snapshot *s, struct node *n)
 	/* As after another command, tend soon asks LVM again. */
 	n->lock_text = 0;
 	module_send_event();
+}
+
+/* The snapshot that a rollback keeps is lost everywhere, before the command goes on. */
+REPLACE(int, snapshots_take, struct pool *p, struct pool_snapshot *snap, u32 nr,
+	struct snapshot_purpose purpose)
+{
+	int ret = __real_snapshots_take(p, snap, nr, purpose);
+
+	if (ret || !purpose.rollback || w.calm || !w.crowded || !(w.faults & LOSES_IMAGES))
+		return ret;
+	for_each_machine(n)
+		lose_image(current->taken, n);
+	process_sleep(60 * SECOND);
+	return ret;
 }
 
 static void aim_at(struct volume *v)

@@ -107,8 +107,8 @@ def copy_is_lost_beside_snapshot(r):
     r.admin.up(node)
 
     def has_decided():
-        wrong = r.admin.look(node)
-        return NO_ROOM in wrong or (copies_begun(node) > begun and not wrong)
+        said = node.raftblk('status', POOL, check=False, timeout=120)
+        return NO_ROOM in ' '.join(said.out.split()) or (copies_begun(node) > begun and not said.rc)
     r.lab.wait(has_decided, 100, 'a new copy, or the reason why there is none', every=5)
     r.db_goes_on()
     expect('how often the thin pool was full', node.console().count('out-of-data-space'), fills)
