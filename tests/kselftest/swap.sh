@@ -7,7 +7,7 @@
 # With all its checks, that kernel swaps 1 MB/s, and the OOM killer does not wait for that.
 [ ! -e /sys/kernel/debug/kmemleak ] || skip_all "the debug kernel is too slow"
 
-create vol "${SWAP_DISK:-/dev/vdd}" --log-size 16M --size 128M
+create vol /dev/vdd --log-size 16M --size 128M
 SWAP=$BD
 must mkswap "$SWAP"
 check "swapon" swapon "$SWAP"
