@@ -247,6 +247,14 @@ void final(void)
 		story_accepted_snapshot();
 		settle(true);
 	}
+	if (w.moves_copies && !w.old_release && chance(200)) {
+		story_same_order();
+		settle(true);
+	}
+	if (w.takes_snapshots && chance(200)) {
+		story_suspect_founder();
+		settle(true);
+	}
 	for_each_volume(v)
 		count.whole_at_end += v->was_ready && !v->deleted && !v->orphan;
 }

@@ -3,7 +3,6 @@
 #include "snapshots.h"
 
 #define COMMAND_MS	(7200 * SECOND)
-#define STALL_MS	(200 * SECOND)
 
 /* ---- the users ---- */
 
@@ -203,16 +202,21 @@ static bool is_misled(void)
 	return false;
 }
 
+void stall_tend(struct node *n)
+{
+	if (!n->runs)
+		return;
+	process_end(&n->tend);
+	process_start(&n->tend, "tend " POOL, STALL_MS);
+}
+
 /* No tend works, so a lower number stalls.  The volume has to keep its copies. */
 static void check_stalled(struct node *admin, struct volume *v)
 {
 	u32 copies = v->copies;
 
 	for_each_machine(n)
-		if (n->runs) {
-			process_end(&n->tend);
-			process_start(&n->tend, "tend " POOL, STALL_MS);
-		}
+		stall_tend(n);
 	command_copies(admin, v, 1);
 	if (!await_command(admin) || v->copies != copies)
 		wrong("'%s' stalls, and does not leave the volume as it was", admin->command.line);

@@ -80,3 +80,52 @@ void story_other_writer(struct node *admin)
 	command_drain(admin, node_of(v->group.member[1].machine), true);
 	await_command(admin);
 }
+
+/* Two users give the same order, and it stalls.  The later command must not take it back. */
+void story_same_order(void)
+{
+	struct node *a = any_machine(), *b = any_machine();
+	struct volume *v = story_volume();
+
+	if (!v || v->copies == 1 || a == b || !a->runs || !b->runs)
+		return;
+	await_command(a);
+	await_command(b);
+	for_each_machine(n)
+		stall_tend(n);
+	command_copies(a, v, 1);
+	command_copies(b, v, 1);
+	while (a->command.pid && b->command.pid && !a->command.orders && !b->command.orders)
+		run_for(SECOND);
+	if (a->command.pid && b->command.pid)
+		process_end(a->command.orders ? &a->command : &b->command);
+	await_command(a);
+	await_command(b);
+	run_for(STALL_MS);
+}
+
+/* A clone gets ready without one of its founders, whose snapshot then becomes suspect. */
+void story_suspect_founder(void)
+{
+	struct node *n = any_machine();
+
+	for_each_snapshot(s) {
+		struct replica *image = &n->image[s->nr];
+		u32 holders = 0;
+
+		for_each_machine(other)
+			holders += other->runs && other->image[s->nr].counts;
+		if (!n->runs || !image->counts || image->spoilt || s->deleted || s->orphan || holders < 3)
+			continue;
+		await_command(n);
+		stall_tend(n);
+		command_clone(n, s, 2 * CREATES + BUSY_CREATES + 1);
+		run_for(STALL_MS / 2);
+		if (image->lv) {
+			image->lv->suspicion = SUSPECT_FAILED;
+			image->spoilt = true;
+		}
+		run_for(STALL_MS);
+		return;
+	}
+}

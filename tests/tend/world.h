@@ -595,6 +595,8 @@ void room_final_snapshot(void);
 /* stories.c */
 struct volume *story_volume(void);
 void story_busy_machine(void);
+void story_same_order(void);
+void story_suspect_founder(void);
 void story_accepted_snapshot(void);
 void story_other_writer(struct node *admin);
 
@@ -651,6 +653,9 @@ void placement_stored(struct volume *v, const struct pool_volume *old,
 void placement_member_leaves(const struct volume *v, const struct sight_member *m);
 /* Return the exit code of the command on @n. */
 int await_command(const struct node *n);
+/* tend ends there, and starts again after STALL_MS. */
+#define STALL_MS	(200 * SECOND)
+void stall_tend(struct node *n);
 /* Run a move with --dry-run, and then without.  Both have to end alike. */
 int placement_move(struct node *admin, struct volume *v, u32 from, u32 to);
 void placement_final(struct node *admin);
