@@ -277,3 +277,17 @@ void blocks_lose_all(struct volume *v)
 {
 	fail_reads(v, FOR_EVER, true);
 }
+
+/* In a pool that is well: all copies lose a block. */
+void blocks_final_verdict(void)
+{
+	struct volume *v = story_volume();
+
+	if (!v)
+		return;
+	blocks_lose_all(v);
+	run_for(REPORTED_MS);
+	if (verdict_is_ok())
+		wrong("v%u has lost a block, but the pool is ok", v->nr);
+	blocks_rewrite(v);
+}

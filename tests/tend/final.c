@@ -255,6 +255,8 @@ void final(void)
 		story_suspect_founder();
 		settle(true);
 	}
+	if (w.loses_blocks && !w.old_release)
+		blocks_final_verdict();
 	for_each_volume(v)
 		count.whole_at_end += v->was_ready && !v->deleted && !v->orphan;
 }

@@ -260,6 +260,12 @@ static void log_in(void)
 	}
 }
 
+bool verdict_is_ok(void)
+{
+	log_in();
+	return ask_judge(ignore) == RAFTBLK_CAUSE_NONE;
+}
+
 void verdict_follow(void)
 {
 	for (u32 round = 0; round < ROUNDS; round++) {

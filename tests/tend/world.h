@@ -578,6 +578,7 @@ void blocks_tidy(struct node *admin);
 void blocks_final_move(struct node *admin);
 void blocks_final_fewer(struct node *admin);
 void blocks_final_differing(struct node *admin);
+void blocks_final_verdict(void);
 void blocks_lose_all(struct volume *v);
 
 /* room.c */
@@ -670,5 +671,7 @@ void final(void);
 void verdict_check(void);
 /* Follow the advice of status until that says OK. */
 void verdict_follow(void);
+/* As any machine says it now. */
+bool verdict_is_ok(void);
 
 #endif /* TEND_WORLD_H */
