@@ -206,6 +206,14 @@ void blocks_tidy(struct node *admin)
 	}
 }
 
+/* A pool is not well while a disk has a bad block that nobody has noticed. */
+void blocks_make_readable(void)
+{
+	for_each_machine(n)
+		for_each_volume(v)
+			n->copy[v->nr].unreadable_until = 0;
+}
+
 /* In a pool that is well: a move that would lose a block fails, and ends when a disk reads it. */
 void blocks_final_move(struct node *admin)
 {

@@ -226,6 +226,7 @@ void final(void)
 	trace("the administrator tidies up");
 	settle(true);
 	if (w.moves_copies && !w.old_release) {
+		blocks_make_readable();
 		placement_final(administrator());
 		settle(true);
 	}

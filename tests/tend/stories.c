@@ -123,7 +123,7 @@ void story_suspect_founder(void)
 		run_for(STALL_MS / 2);
 		if (image->lv) {
 			image->lv->suspicion = SUSPECT_FAILED;
-			image->spoilt = true;
+			image->spoilt = image->untrusted = true;
 		}
 		run_for(STALL_MS);
 		return;

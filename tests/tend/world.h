@@ -579,6 +579,7 @@ void blocks_final_move(struct node *admin);
 void blocks_final_fewer(struct node *admin);
 void blocks_final_differing(struct node *admin);
 void blocks_final_verdict(void);
+void blocks_make_readable(void);
 void blocks_lose_all(struct volume *v);
 
 /* room.c */

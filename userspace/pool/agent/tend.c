@@ -272,6 +272,8 @@ static void do_chores(struct pool *p, const struct catalog *c, bool for_up, stru
 		if (chore->kind == CHORE_START || makes_copy(chore))
 			memory_set_unusable(p->memory, chore->uuid, member_is_unusable(f.refusal),
 					    now_ms());
+		if (!ret && (chore->kind == CHORE_JOIN || chore->kind == CHORE_RENEW))
+			memory_note_filling(p->memory, chore->uuid, now_ms());
 		if (ret && chore->kind == CHORE_START)
 			memory_fail_start(p->memory, fail_last, chore->uuid, v, now_ms());
 		else if (ret)

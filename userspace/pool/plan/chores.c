@@ -273,14 +273,16 @@ static u32 rebuilds_begun(const struct sight *s, const struct catalog *c)
 	return nr;
 }
 
-static u64 bytes_pending(const struct sight *s, const struct catalog *c)
+/* What the new copies here take beyond the figures of LVM, which may be older than their data. */
+static u64 bytes_pending(const struct sight *s, const struct catalog *c, const struct memory *m)
 {
 	u64 bytes = 0;
 
 	for (const struct sight_copy *copy = s->copy; copy < s->copy + s->nr_copies; copy++) {
 		const struct pool_volume *v = catalog_volume(c, copy->uuid);
 
-		if (is_filling(s, v, copy) && !copy->leaderless)
+		if (v && ((is_filling(s, v, copy) && !copy->leaderless) ||
+			  (copy->state == COPY_UP && memory_has_filled_lately(m, s, copy->uuid))))
 			bytes += v->used - min(v->used, copy->used);
 	}
 	return bytes;
@@ -386,7 +388,7 @@ u32 chores_list(const struct sight *s, const struct catalog *c, const struct mem
 	struct list l = { .s = s, .c = c, .m = m, .chores = chores };
 
 	l.rebuilds = c ? rebuilds_begun(s, c) : 0;
-	l.pending = c ? bytes_pending(s, c) : 0;
+	l.pending = c ? bytes_pending(s, c, m) : 0;
 	for (; l.kind < CHORE_KINDS; l.kind++) {
 		if (s->knows_copies && s->set_back)
 			add(&l, CHORE_SET_BACK, no_volume, 0);

@@ -145,6 +145,9 @@ void memory_watch(struct memory *m, const struct sight *s, const struct catalog 
 		m->error[0] = 0;
 	if (!c || pool_in_storm(s, c))
 		m->storm_at = s->now ?: 1;
+	for (const struct sight_copy *copy = s->copy; copy < s->copy + s->nr_copies; copy++)
+		if (copy->learner && !copy->leaderless)
+			memory_note_filling(m, copy->uuid, max(s->now, s->space_at));
 	if (c)
 		catalog_for_each(r, c, RECORD_VOLUME)
 			watch_volume(m, &r->volume,
@@ -220,6 +223,18 @@ bool memory_has_refused(const struct memory *m, const u8 *uuid, u64 now)
 void memory_note_snapshot(struct memory *m, bool failed, u64 now)
 {
 	m->snapshot_failed_until = failed ? now + FAILING_MS : 0;
+}
+
+void memory_note_filling(struct memory *m, const u8 *uuid, u64 now)
+{
+	recall_of(m, uuid, now)->filling_at = now;
+}
+
+bool memory_has_filled_lately(const struct memory *m, const struct sight *s, const u8 *uuid)
+{
+	const struct recall *r = recall_find(m, uuid);
+
+	return r && r->filling_at && r->filling_at >= s->space_at;
 }
 
 void memory_note_verify(struct memory *m, const u8 *uuid, u64 now)

@@ -26,6 +26,7 @@ struct outage {
  * struct recall - what is remembered of one volume or snapshot
  * @bad: for each place that does not work, or has not worked a short while ago
  * @retry: for each kind of chore: its next attempt, and the time between the last two
+ * @filling_at: when its new copy here was last begun, or seen without all its data
  * @refused: this machine has failed to make its copy
  * @began_verify: tend has begun a comparison since the volume has had more voters than it needs
  * @unusable: the last attempt to start its copy has found that damaged or suspect
@@ -38,6 +39,7 @@ struct recall {
 		u64 at;
 		u64 pause;
 	} retry[MEMORY_CHORES];
+	u64 filling_at;
 	bool refused;
 	bool began_verify;
 	bool unusable;
@@ -99,6 +101,10 @@ bool memory_has_refused(const struct memory *m, const u8 *uuid, u64 now);
 void memory_fail_start(struct memory *m, const char *error, const u8 *uuid, bool listed, u64 now);
 
 void memory_note_snapshot(struct memory *m, bool failed, u64 now);
+
+void memory_note_filling(struct memory *m, const u8 *uuid, u64 now);
+/* Has this machine's new copy of that volume got data since LVM has reported the room? */
+bool memory_has_filled_lately(const struct memory *m, const struct sight *s, const u8 *uuid);
 
 void memory_note_verify(struct memory *m, const u8 *uuid, u64 now);
 bool memory_began_verify(const struct memory *m, const u8 *uuid);
