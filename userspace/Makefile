@@ -122,6 +122,10 @@ install: all
 			> $(DESTDIR)$(UNITDIR)/$$(basename $$unit .in); \
 	done
 	install -m 644 dist/systemd/*.timer dist/systemd/*.target $(DESTDIR)$(UNITDIR)
+# Users may have copied these to /etc and edited them.
+	for unit in ../Documentation/monitoring/raftblk-*; do \
+		[ -e $(DESTDIR)$(UNITDIR)/$${unit##*/} ] || install -m 644 $$unit $(DESTDIR)$(UNITDIR); \
+	done
 
 clean:
 	rm -rf $(OUT)

@@ -29,6 +29,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'What {{ $labels.instance }} reports of its volumes is out of date'
+      - alert: RaftblkModuleMissing
+        expr: raftblk_module_missing == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} loses its volumes at its next boot; run raftblk status there'
       - alert: RaftblkSilent
         expr: absent(raftblk_state)
         for: 5m

@@ -37,6 +37,8 @@ fires "a member that stores nothing; one that is away has its own alert" Raftblk
 fires "a file that is no longer written" RaftblkStale '{instance="a"}' \
 	'node_textfile_mtime_seconds{instance="a",file="/var/lib/x/raftblk.prom"}=0x30' \
 	'node_textfile_mtime_seconds{instance="b",file="raftblk.prom"}=0+15x30'
+fires "a new kernel without the module" RaftblkModuleMissing '{instance="a"}' \
+	'raftblk_module_missing{instance="a"}=1x30' 'raftblk_module_missing{instance="b"}=0x30'
 fires "a service that runs only in another cluster" RaftblkServiceStopped '{uuid="1"}' \
 	"raftblk_volume_info{$A,uuid=\"1\"}=1x30" "raftblk_service{$A,state=\"runs\"}=0x30" \
 	"raftblk_volume_info{$B,uuid=\"2\"}=1x30" "raftblk_service{$B,state=\"runs\"}=1x30"

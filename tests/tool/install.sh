@@ -22,13 +22,14 @@ complete()	# complete DIR PREFIX UDEV UNITS
 		"$4/raftblk-tend@.service" "$4/raftblk-backup@.service" "$4/raftblk-backup@.timer" \
 		"$4/raftblk-nvme@.service" "$2/libexec/raftblk/nvme-export" \
 		"$4/raftblk-late.service" "$4/raftblk-late@.target" "$4/raftblk-retry@.service" \
-		"$2/libexec/raftblk/late-units" \
+		"$2/libexec/raftblk/late-units" "$4/raftblk-monitor.service" \
+		"$4/raftblk-metrics.service" "$4/raftblk-metrics.timer" \
 		/usr/lib/ocf/resource.d/raftblk/volume /etc/apt/apt.conf.d/80raftblk \
 		/usr/sbin/fence_raftblk "$2/share/man/man8/fence_raftblk.8" \
 		"$4-generators/raftblk-generator"; do
 		[ -s "$1$file" ] || { echo "no $file"; return 1; }
 	done
-	[ "$(find "$1" -type f | wc -l)" -eq 29 ] || { find "$1" -type f; return 1; }
+	[ "$(find "$1" -type f | wc -l)" -eq 32 ] || { find "$1" -type f; return 1; }
 	[ -x "$1$2/sbin/raftblk" ] && ! grep -r '@[A-Z]*@' "$1$3" "$1$4" &&
 		grep -q "IMPORT{program}=\"$2/sbin/raftblk probe " "$1$3/60-raftblk.rules" &&
 		grep -q "^ExecStart=$2/sbin/raftblk up " "$1$4/raftblk@.service" &&
@@ -47,6 +48,9 @@ check "installing into a folder leaves this machine alone" no_deps DESTDIR="$TMP
 check "install" install_to "$TMP/a" /usr/local
 check "installed, and nothing else; rule and unit find it" \
 	complete "$TMP/a" /usr/local /etc/udev/rules.d /etc/systemd/system
+echo edited > "$TMP/a/etc/systemd/system/raftblk-monitor.service"
+install_to "$TMP/a" /usr/local > /dev/null
+check "an edited unit for monitoring stays" grep -x edited "$TMP/a/etc/systemd/system/raftblk-monitor.service"
 check "no unit gives an escaped name to a shell" no_escaped_names
 check "install, as a package does" install_to "$TMP/b" /usr
 check "installed as a package: udev and systemd have it where they look" \

@@ -2,9 +2,12 @@
 /* monitor: tell when the state of a volume changes. */
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/kernels.h"
+#include "../lib/text.h"
 #include "../pool/status/report.h"
 #include "../view/health.h"
 #include "../view/status.h"
@@ -12,21 +15,43 @@
 #include "verbs.h"
 #include "watcher.h"
 
-static void tell(struct nl_volume *vol, enum raftblk_grade state, enum raftblk_grade before,
-		 const char *command)
+#define KERNEL_LOOK_MS	60000
+
+static void describe(const struct nl_volume *vol, enum raftblk_grade state,
+		     enum raftblk_grade before)
 {
-	status_show_verdict(vol, state);
-	fflush(stdout);
-	if (!command)
-		return;
+	setenv("RAFTBLK_SUBJECT", FORMAT("%s is %s", vol->name, health_states[state].name), true);
 	setenv("RAFTBLK_VOLUME", vol->name, true);
 	setenv("RAFTBLK_STATE", health_states[state].name, true);
 	setenv("RAFTBLK_CAUSE", vol->cause, true);
 	setenv("RAFTBLK_BEFORE", health_states[before].name, true);
 	setenv("RAFTBLK_WHY", vol->why, true);
 	setenv("RAFTBLK_NEXT", vol->next, true);
-	if (system(command))
+}
+
+static void run(const char *command)
+{
+	fflush(stdout);
+	if (command && system(command))
 		fail(EXIT_ERROR, "the command of --run failed: %s", command);
+}
+
+/* The command gets the state of @vol as unchanged, because old scripts may act on a change. */
+static void tell_of_kernel(const struct nl_volume *vol, const char *command)
+{
+	enum raftblk_grade state = watched_find(vol->name)->told.state;
+	static char told[KERNELS_ADVICE];
+	char advice[KERNELS_ADVICE];
+
+	if (kernels_lack_module(advice) && strcmp(advice, told)) {
+		puts(advice);
+		describe(vol, state, state);
+		setenv("RAFTBLK_SUBJECT", "the next kernel has no raftblk module", true);
+		setenv("RAFTBLK_WHY", "The next kernel of this machine has no raftblk module", true);
+		setenv("RAFTBLK_NEXT", advice, true);
+		run(command);
+	}
+	strcpy(told, advice);
 }
 
 /* The verdict on a pool is about its volumes too. */
@@ -39,14 +64,22 @@ static enum raftblk_grade judge(struct nl_volume *vol)
 
 static int monitor_look(const struct args *a, struct nl_volume *volumes)
 {
+	static u64 next_kernel_look;
 	u64 now = now_ms();
 
 	list_for_each(vol, volumes) {
 		struct watched *w = watched_find(vol->name);
 		enum raftblk_grade state = judge(vol), before = w->told.state;
 
-		if (news_is_due(&w->told, state, vol->cause, now))
-			tell(vol, state, before, a->opt[OPT_RUN]);
+		if (!news_is_due(&w->told, state, vol->cause, now))
+			continue;
+		status_show_verdict(vol, state);
+		describe(vol, state, before);
+		run(a->opt[OPT_RUN]);
+	}
+	if (volumes && now >= next_kernel_look) {
+		next_kernel_look = now + KERNEL_LOOK_MS;
+		tell_of_kernel(volumes, a->opt[OPT_RUN]);
 	}
 	return EXIT_OK;
 }
@@ -70,8 +103,10 @@ const struct verb monitor_verb = {
 	"example to DEGRADED, or its cause does. A change that is over within four seconds\n"
 	"is not reported, nor is a volume that is OK at the start. COMMAND finds the line\n"
 	"in its environment: RAFTBLK_VOLUME, RAFTBLK_STATE, RAFTBLK_BEFORE (the state\n"
-	"before), RAFTBLK_CAUSE, RAFTBLK_WHY, RAFTBLK_NEXT.\n"
+	"before), RAFTBLK_CAUSE, RAFTBLK_WHY, RAFTBLK_NEXT. RAFTBLK_SUBJECT sums it up.\n"
+	"\n"
+	"It also tells once if the newest kernel has no module. Then the state is unchanged.\n"
 	"\n"
 	"Example: raftblk monitor --run 'echo \"$RAFTBLK_WHY\" |\n"
-	"             mail -s \"$RAFTBLK_VOLUME is $RAFTBLK_STATE\" root'",
+	"             mail -s \"$RAFTBLK_SUBJECT\" root'",
 };

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../lib/kernels.h"
 #include "../lib/text.h"
 #include "facts.h"
 #include "health.h"
@@ -229,10 +230,19 @@ static void print_latency(struct nl_volume *volumes, bool log, const char *help)
 	}
 }
 
+static void print_next_boot(void)
+{
+	char advice[KERNELS_ADVICE];
+
+	metrics_describe("module_missing", "The newest kernel on this machine has no raftblk module");
+	printf("raftblk_module_missing %d\n", kernels_lack_module(advice));
+}
+
 void metrics_print(struct nl_volume *volumes)
 {
 	print_states(volumes);
 	print_services(volumes);
+	print_next_boot();
 	for (size_t i = 0; i < ARRAY_SIZE(volume_metrics); i++) {
 		metrics_describe(volume_metrics[i].name, volume_metrics[i].help);
 		list_for_each(vol, volumes)

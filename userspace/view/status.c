@@ -70,6 +70,7 @@ static struct json_object *mounts_of(struct nl_volume *vol)
 struct json_object *status_json(struct nl_volume *volumes)
 {
 	struct json_object *top = json_object_new_object(), *all = j_array(top, "volumes");
+	char advice[KERNELS_ADVICE];
 
 	list_for_each(vol, volumes) {
 		struct json_object *j, *mounts;
@@ -82,6 +83,8 @@ struct json_object *status_json(struct nl_volume *volumes)
 			json_object_object_add(j, "mounts", mounts);
 		json_object_array_add(all, j);
 	}
+	if (kernels_lack_module(advice))
+		j_set_str(top, "module_missing", advice);
 	return top;
 }
 

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 """The commands of tutorial.md and monitoring.md.  `make lab` starts the same machines."""
 
-import glob
 import os
 import re
 
@@ -18,8 +17,8 @@ TIMEOUT = 1200
 LONG = True
 
 MANUAL = os.path.join(paths.TOP, 'Documentation')
-INSTALLED = '/usr/share/doc/raftblk-utils/Documentation/monitoring'
 COLLECTED = '/var/lib/prometheus/node-exporter'
+NEXT_KERNEL = '/lib/modules/99.0.0-1-amd64'
 
 
 def on_host(lab, command):
@@ -66,15 +65,17 @@ def follow_tutorial(lab):
 def follow_monitoring(lab):
     """A script and a directory stand in for the two packages."""
     n1, _, n3 = lab
-    n1.run(f'mkdir -p {INSTALLED} {COLLECTED} && cat >/usr/bin/mail && chmod +x /usr/bin/mail',
+    n1.run(f'mkdir -p {COLLECTED} && cat >/usr/bin/mail && chmod +x /usr/bin/mail',
            input='#!/bin/sh\necho "$* $(cat)" >>/run/mails\n')
-    for unit in glob.glob(f'{MANUAL}/monitoring/raftblk-*'):
-        n1.push(unit, f'{INSTALLED}/{os.path.basename(unit)}')
-    for heading in 'The files', 'A mail when something changes', 'Prometheus', 'Compare the copies':
+    n1.run(f'mkdir -p /var/lib/dkms/raftblk {NEXT_KERNEL} && cd {NEXT_KERNEL} && '
+           'touch modules.builtin modules.dep')
+    for heading in 'A mail when something changes', 'Prometheus', 'Compare the copies':
         for _, command in commands(heading, 'monitoring.md'):
             type_on(n1, re.sub(r'apt install \S+ && ', '', command))
     n3.kill()
     for proof in ('grep "tank is degraded root .*n3" /run/mails',
+                  'grep "next kernel has no raftblk module root .*headers-amd64" /run/mails',
+                  f'grep -x "raftblk_module_missing 1" {COLLECTED}/raftblk.prom',
                   f'grep "^raftblk_pool_state.*degraded" {COLLECTED}/raftblk.prom'):
         lab.wait(lambda proof=proof: not n1.run(proof, check=False).rc, 120, proof, every=3)
     n1.run('systemctl stop raftblk-monitor raftblk-metrics.timer raftblk-metrics', timeout=120)
