@@ -12,13 +12,13 @@ PREFIX ?= /usr/local
 SEEDS ?= 2000
 JOBS ?= $(shell nproc)
 
-# Find out again after `make deps` may have installed headers.
-SUBMAKE = $(MAKE) --no-print-directory
+# A second make finds the headers that the first one has installed.  It uses all processors.
+SUBMAKE = $(MAKE) --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
 
-.PHONY: all deps build-deps check-deps test-deps module module-debug module-newer tool demo demo-shared demo-shards check \
+.PHONY: all deps build-deps check-deps lab-deps test-deps module module-debug module-newer tool demo demo-shared demo-shards check \
 	demo-pool demo-kubernetes demo-proxmox deb-csi deb-proxmox test test-all test-unit test-trace test-sim test-planted test-tool test-kselftest test-vm \
 	test-debug lint lab lab-shell lab-down bench bench-takeover bench-shards profile bench-insn deb install \
-	bench-speed bench-cost bench-pool install-files compile_commands.json tags clean help module-only
+	bench-speed bench-cost bench-pool install-files compile_commands.json repo test-status tags clean help module-only
 .DEFAULT_GOAL := all
 # Targets depend on each other in their order.  What they call works in parallel.
 .NOTPARALLEL:
@@ -35,14 +35,17 @@ build-deps:
 check-deps:
 	@tests/deps.sh check
 
+lab-deps:
+	@tests/deps.sh build lab
+
 test-deps:
-	@tests/deps.sh build package test lint
+	@tests/deps.sh build lab check
 
 # The kernel's build system writes beside the sources, so each kernel gets a copy.  A changed file is
 # copied without its time, because an object that was compiled just before may be younger than that.
 # Two builds at a time would mix old and new objects, so the second one waits.
 define build_module
-	@test -n "$(1)" || { echo "no kernel headers found: run 'make deps'" >&2; exit 1; }
+	@test -n "$(1)" || { echo "no kernel headers found: run 'make build-deps'" >&2; exit 1; }
 	+@$(if $(findstring n,$(firstword -$(MAKEFLAGS))),echo "builds the module in $(2)"; exit;) \
 	mkdir -p $(2) && exec 9> $(2)/.lock && flock 9 && \
 	find Kbuild kernel -type f | while read -r f; do \
@@ -53,6 +56,7 @@ define build_module
 endef
 
 module-only:
+	@$(if $(findstring s,$(firstword -$(MAKEFLAGS))),:,echo "Building the module for Linux $(KVER)")
 	$(call build_module,$(KDIR),$(BUILD)/module/$(KVER))
 
 module: module-only
@@ -68,15 +72,16 @@ module-newer:			## the module for the kernels of other Debian suites; SUITES="tr
 	@tests/kernel/newer --image $(SUITES)
 
 tool:
+	@$(if $(findstring s,$(firstword -$(MAKEFLAGS))),:,echo "Building the tool")
 	+@$(SUBMAKE) -C userspace O=$(BUILD)
 
-demo: deps all			## the whole story on the terminal: form, write, kill the leader, go on; ELECTION=paxos
+demo: lab-deps all			## the whole story on the terminal: form, write, kill the leader, go on; ELECTION=paxos
 	@tests/vm/demo $(ELECTION)
 
-demo-shared: deps all		## three machines write into one directory, and one of them is killed
+demo-shared: lab-deps all		## three machines write into one directory, and one of them is killed
 	@tests/vm/demo-shared
 
-demo-pool: deps all		## four machines with several volumes; one dies, and its copies come back
+demo-pool: lab-deps all		## four machines with several volumes; one dies, and its copies come back
 	@tests/vm/demo-pool
 
 demo-kubernetes: deps all	## a pod's node dies, and the pod finds its data on another; needs micromamba
@@ -85,7 +90,7 @@ demo-kubernetes: deps all	## a pod's node dies, and the pod finds its data on an
 demo-proxmox: deps all		## a guest migrates through the plugin for Proxmox, and survives the loss of its node
 	@tests/vm/demo-proxmox
 
-demo-shards: deps all		## five machines share one volume's shards; one is lost and replaced
+demo-shards: lab-deps all		## five machines share one volume's shards; one is lost and replaced
 	@tests/vm/demo-shards
 
 check: check-deps		## unit tests, traces, the tool and 200 seeds; no VM; ends with a count
@@ -94,8 +99,11 @@ check: check-deps		## unit tests, traces, the tool and 200 seeds; no VM; ends wi
 test: test-deps			## make check, the selftests, and some clusters of VMs; ends with a count
 	@tests/run
 
-test-all: deps			## everything, for hours; goes on where it stopped; REST=1: only what failed or never ran
-	@tests/run --all $(if $(REST),--rest)
+test-all: deps			## everything, for hours; goes on where it stopped; MINUTES=N; REST=1: only what failed or never ran
+	@tests/run --all $(if $(REST),--rest) $(if $(MINUTES),--minutes $(MINUTES))
+
+test-status:			## which steps of test-all hold for these sources, and how many hours are left
+	@tests/run --status
 
 test-unit: check-deps		## unit tests of the core
 	+@$(SUBMAKE) -C tests/unit O=$(BUILD) run
@@ -125,7 +133,7 @@ test-debug: deps all module-debug	## the same on a KASAN + lockdep + kmemleak ke
 lint: deps			## checkpatch, sparse, W=1, shellcheck, perlcritic, flake8, mypy
 	@tests/lint/run
 
-lab: deps all			## three VMs to play with
+lab: lab-deps all			## three VMs to play with
 	@tests/vm/lab up 3 --tutorial
 
 lab-shell:			## a shell in one of them: N=2
@@ -195,6 +203,15 @@ deb-csi:			## those, and the driver for Kubernetes
 deb-proxmox:			## those of 'make deb', and the plugin for Proxmox VE
 	+@DEB_BUILD_PROFILES="$$DEB_BUILD_PROFILES pkg.raftblk.proxmox" $(SUBMAKE) deb
 
+# The script gets these through the environment, so that no shell reads them.
+REPO ?= $(BUILD)/repo
+repo: export REPO := $(REPO)
+repo:				## all packages, in a signed apt repository: KEY=FINGERPRINT URL=URL REPO=FOLDER
+	@tests/deps.sh repo
+	@debian/make-repo
+	+@DEB_BUILD_PROFILES="$$DEB_BUILD_PROFILES pkg.raftblk.proxmox" $(SUBMAKE) deb-csi
+	@debian/make-repo $(BUILD)/deb/*.deb
+
 # bear watches a build from nothing.  The module is compiled in a copy, so its paths are put back.
 WATCHED = $(BUILD)/compile_commands
 WATCH = bear --append --output $(WATCHED)/all.json -- $(MAKE) --no-print-directory -s -j$(JOBS)
@@ -214,8 +231,10 @@ tags:				## an index of names, for editors
 	@ctags-universal -R --languages=C,Python,Sh --langmap=C:+.h --guess-language-eagerly \
 		kernel userspace tests
 
+# The repository has earlier releases, which no build brings back.
 clean:
-	rm -rf $(BUILD)
+	[ ! -d $(BUILD) ] || find $(BUILD)/ -mindepth 1 -maxdepth 1 ! -name repo -exec rm -rf {} +
+	@rmdir $(BUILD) 2>/dev/null || :
 
 help:				## this list
 	@awk -F ':.*## ' '/^[a-z_.-]+:.*## /{printf "  make %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)

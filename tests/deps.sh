@@ -4,44 +4,120 @@
 # Installs the Debian packages that building and testing need.  Quiet and
 # quick when nothing is missing: then it does not even start apt.
 #
-# usage: tests/deps.sh [build|check|package|csi|test|debug|lint|cross|edit]...     (default: all but the last two)
+# The group `build` asks for programs, libraries and headers, not for packages.  So it holds on
+# any system.
+#
+# usage: tests/deps.sh [GROUP]...     (default: all that `make test-all` needs from the start)
 set -eu
 
+here=$(dirname "$0")
 tool='git gcc make libc6-dev libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev
 	libmount-dev libsystemd-dev pkg-config'
-build="$tool linux-headers-amd64"
+fedora='gcc make pkgconf libmnl-devel json-c-devel libblkid-devel libgcrypt-devel systemd-devel
+	kernel-devel'
+arch='gcc make pkgconf libmnl json-c util-linux-libs libgcrypt systemd-libs linux-headers'
 csi='protobuf-compiler libprotobuf-dev'
 # systemd is here for systemd-escape.
-check="$tool patch python3 python3-yaml e2fsprogs util-linux fdisk strace mandoc systemd
+check="$tool patch python3 python3-yaml e2fsprogs util-linux fdisk strace mandoc systemd jq
 	xfsprogs btrfs-progs cryptsetup-bin qemu-utils restic $csi python3-grpcio python3-protobuf"
 package='build-essential debhelper dh-dkms libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev
 	libmount-dev libsystemd-dev pkg-config'
-test='qemu-system-x86 busybox-static nbdkit nbdkit-plugin-dev
+repo='apt-utils gnupg'
+lab="$tool qemu-system-x86 busybox-static nbdkit nbdkit-plugin-dev python3 python3-yaml
 	e2fsprogs util-linux fdisk kmod cpio xz-utils zstd fio dmsetup lvm2 iproute2 ocfs2-tools
-	thin-provisioning-tools
-	python3 python3-yaml jq drbd-utils strace mandoc lintian dkms libfaketime
-	python3-dissononce python3-jsonschema openssl'
+	thin-provisioning-tools xfsprogs strace libfaketime"
+scenarios='drbd-utils lintian dkms python3-dissononce python3-jsonschema openssl'
 debug='linux-source-6.1 flex bison bc libelf-dev libssl-dev ccache rsync
 	xz-utils gcc make patch'
-lint='rsync sparse shellcheck linux-source-6.1 clang libclang-rt-14-dev flake8 mypy
+lint='rsync sparse shellcheck linux-source clang libclang-rt-dev flake8 mypy
 	mypy-protobuf libperl-critic-perl'
 cross='gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm'
 edit='bear universal-ctags'
 
+fail() {
+	printf 'deps: %s\n' "$@" >&2
+	exit 1
+}
+
+has() { command -v "$1" > /dev/null; }
+is_ubuntu() { [ -e /etc/dpkg/origins/ubuntu ]; }
+has_source_of_6_1() { grep -qs '^12\.' /etc/debian_version; }
+has_headers() { [ -e "${KDIR:-/lib/modules/$("$here/kernel/headers")/build}/Makefile" ]; }
+
+# Prints what the module and the tool lack here.
+lacking() {
+	for program in cc make pkg-config; do
+		has $program || printf ' %s' $program
+	done
+	for library in libmnl json-c blkid libgcrypt libsystemd; do
+		pkg-config --exists $library 2> /dev/null || printf ' %s' $library
+	done
+	has_headers || printf ' kernel-headers'
+}
+
+want_build() {
+	lacks=$(lacking)
+	[ -n "$lacks" ] || return 0
+	if [ -n "${KDIR-}" ] && ! has_headers; then
+		fail "KDIR=$KDIR has no kernel headers"
+	elif has apt-get; then
+		want="$want $tool"
+		is_ubuntu && flavour=generic || flavour=$(dpkg --print-architecture)
+		has_headers || want="$want linux-headers-$flavour"
+	elif has dnf; then
+		# shellcheck disable=SC2086,SC2116
+		fail "missing:$lacks" "run as root: dnf install $(echo $fedora)"
+	elif has pacman; then
+		fail "missing:$lacks" "run as root: pacman -S --needed $arch"
+	else
+		fail "missing:$lacks" "install these, with the libraries' development files"
+	fi
+}
+
+in_container() {
+	fail "$1" "run it in a container: ${2-}tests/container make TARGET"
+}
+
+# The guests are made of this machine's programs, and boot Debian's kernel for x86-64.
+check_lab() {
+	if is_ubuntu || [ "$(uname -m)" != x86_64 ]; then
+		in_container "the virtual machines need Debian on x86-64"
+	fi
+	room=$(df -Pm "$here" | awk 'NR == 2 { print $4 }')
+	[ -d "$here/../build/lab" ] || [ "$room" -ge 3000 ] ||
+		fail "the virtual machines need 3000 MiB of disk, and $room are free here" \
+			"make room, or clone the repository to another filesystem"
+	memory=$(awk '/^MemTotal:/ { print int($2 / 1024) }' /proc/meminfo)
+	limit=$(cat /sys/fs/cgroup/memory.max 2> /dev/null) || limit=max
+	[ "$limit" = max ] || [ $((limit >> 20)) -ge "$memory" ] || memory=$((limit >> 20))
+	[ "$memory" -ge 2500 ] ||
+		fail "the virtual machines need 2500 MiB of memory, and this machine has $memory" \
+			"'make check' runs the tests that need none"
+}
+
 want=
-[ $# -gt 0 ] || set -- build package test debug lint
+if [ $# -eq 0 ]; then
+	set -- build package repo test lint
+	! has_source_of_6_1 || set -- "$@" debug
+fi
 for group; do
+	[ "$group" = build ] || has apt-get || in_container "this needs Debian"
 	case $group in
-	build) want="$want $build" ;;
+	build) want_build ;;
 	check) want="$want $check" ;;
 	package) want="$want $package" ;;
+	repo)  want="$want $repo" ;;
 	csi)   want="$want $csi" ;;
-	test)  want="$want $check $test" ;;
-	debug) want="$want $debug" ;;
+	lab)   check_lab; want="$want $lab" ;;
+	test)  check_lab; want="$want $check $lab $scenarios" ;;
+	debug) has_source_of_6_1 || in_container "the debug kernel needs Debian 12" "DEBIAN=12 "
+	       want="$want $debug" ;;
 	lint)  want="$want $lint" ;;
 	cross) want="$want $cross" ;;
+	bare)  want="$want debootstrap" ;;
 	edit)  want="$want $edit" ;;
-	*) echo "usage: $0 [build|check|package|csi|test|debug|lint|cross|edit]..." >&2; exit 2 ;;
+	*) echo "usage: $0 [build|check|package|repo|csi|lab|test|debug|lint|cross|bare|edit]..." >&2
+	   exit 2 ;;
 	esac
 done
 
@@ -57,11 +133,8 @@ for package in $want; do
 done
 [ -n "$missing" ] || exit 0
 
-if [ "$(id -u)" -ne 0 ]; then
-	echo "deps: missing:$missing" >&2
-	echo "deps: run as root: apt-get install$missing" >&2
-	exit 1
-fi
+[ "$(id -u)" -eq 0 ] ||
+	fail "some packages are missing" "run as root: apt-get update && apt-get install$missing"
 
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
@@ -78,8 +151,7 @@ if ! install_missing; then
 	apt-get update >"$log" 2>&1 || true
 	if ! install_missing; then
 		tail -20 "$log" >&2
-		echo "deps: apt-get could not install$missing" >&2
-		exit 1
+		fail "apt-get could not install$missing"
 	fi
 fi
 echo "deps: done" >&2
