@@ -1,53 +1,85 @@
 # SPDX-License-Identifier: GPL-2.0
-"""The last result of each step of `make test-all`, with its commit, in build/test-results.json."""
+"""The last result of each step of `make test-all`, with the sources that it has used.
 
-import hashlib
+The file is build/test-results.json, or $TEST_RESULTS.  Several checkouts may share one.
+"""
+
+import fcntl
 import json
 import os
-import subprocess
 import time
 
+import uses
 
-def version(top):
-    """The commit, and a hash of what differs from it.  None without git."""
-    def git(*words, given=b''):
-        return subprocess.run(['git', '-C', top, *words], input=given, capture_output=True,
-                              check=True).stdout
-
-    try:
-        commit = git('rev-parse', '--short=12', 'HEAD').decode().strip()
-        new = git('ls-files', '--others', '--exclude-standard')
-        changes = git('diff', '--binary', 'HEAD') + new + git('hash-object', '--stdin-paths',
-                                                              given=new)
-    except (OSError, subprocess.CalledProcessError):
-        return None
-    return f'{commit}+{hashlib.sha256(changes).hexdigest()[:8]}' if changes else commit
+# What a step's last result says about the present sources, the most urgent first.
+FAILED, TOUCHED, NEVER_RAN, OLD, HOLDS = STATES = (
+    'failed', 'touched', 'never ran', 'old', 'holds')
 
 
 class Results:
     def __init__(self, path, top):
         self.path, self.top = path, top
-        self.version = version(top)
-        try:
-            with open(path, encoding='utf-8') as source:
-                self.steps = json.load(source)
-        except FileNotFoundError:
-            self.steps = {}
+        self.sources = uses.Sources(top)
+        self.steps = self._read()
 
-    def has_passed(self, name, anywhere):
-        """With these sources, or with any.  A step has not if any of its tests was skipped."""
-        last = self.steps.get(name)
-        if not last or last['failed'] or last['skipped'] or not last['passed']:
-            return False
-        return anywhere or (self.version is not None and last['commit'] == self.version)
+    def _read(self):
+        try:
+            with open(self.path, encoding='utf-8') as source:
+                return json.load(source)
+        except FileNotFoundError:
+            return {}
+
+    def _changed(self, last):
+        """Results of older runs list no uses."""
+        return [use for use, digest in last.get('uses', {'': None}).items()
+                if not digest or self.sources.digest(use) != digest]
+
+    def state(self, step):
+        """A step has failed too if any of its tests was skipped."""
+        last = self.steps.get(step.name)
+        if not last:
+            return NEVER_RAN
+        if last['failed'] or last['skipped'] or not last['passed']:
+            return FAILED
+        changed = self._changed(last)
+        if not changed and last['command'] == step.command:
+            return HOLDS
+        own = set(changed) - {*uses.COMMON, *uses.BEARS_ON}
+        near = any(word in step.name for use in changed
+                   for word in uses.BEARS_ON.get(use, '').split())
+        return TOUCHED if own or near else OLD
+
+    def seconds(self, step):
+        """How long it took when it last passed, or None."""
+        return self.steps.get(step.name, {}).get('seconds')
+
+    def by_urgency(self, steps):
+        """Leave out those that hold.  Within each state, the oldest result comes first."""
+        order = {step.name: (STATES.index(self.state(step)),
+                             self.steps.get(step.name, {}).get('at', '')) for step in steps}
+        return sorted((step for step in steps if self.state(step) != HOLDS),
+                      key=lambda step: order[step.name])
+
+    def _digests(self, step, opened):
+        """A source that has changed since the suite began may have been used in either form."""
+        now, fixed = uses.Sources(self.top), uses.of_step(step.command)
+
+        def is_fixed(path):
+            return any(uses.covers(use, path) for use in fixed)
+        near = filter(is_fixed, uses.BEARS_ON)
+        own = [path for path in opened if path in now.sums and not is_fixed(path)]
+        return {use: now.digest(use) if now.digest(use) == self.sources.digest(use) else None
+                for use in (*fixed, *near, *own)}
 
     def keep(self, run):
-        """If the sources have changed since the suite began, the result belongs to no commit."""
-        self.steps[run.name] = {
-            'commit': self.version if version(self.top) == self.version else None,
-            'passed': run.passed, 'failed': len(run.failures),
-            'skipped': max(run.skipped - run.step.skips, 0),
-            'seconds': round(run.seconds), 'at': time.strftime('%F %T')}
-        with open(f'{self.path}.new', 'w', encoding='utf-8') as out:
-            json.dump(self.steps, out, indent=1, sort_keys=True)
-        os.replace(f'{self.path}.new', self.path)
+        entry = {'command': run.step.command, 'uses': self._digests(run.step, run.opened()),
+                 'passed': run.passed, 'failed': len(run.failures),
+                 'skipped': max(run.skipped - run.step.skips, 0),
+                 'seconds': self.seconds(run.step) if run.failures else round(run.seconds),
+                 'at': time.strftime('%F %T')}
+        with open(f'{self.path}.lock', 'w', encoding='utf-8') as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.steps = self._read() | {run.name: entry}
+            with open(f'{self.path}.new', 'w', encoding='utf-8') as out:
+                json.dump(self.steps, out, indent=1, sort_keys=True)
+            os.replace(f'{self.path}.new', self.path)

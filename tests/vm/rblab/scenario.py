@@ -20,7 +20,7 @@ import os
 import sys
 import traceback
 
-from . import paths
+from . import paths, used
 from .lab import Lab
 
 FOLDER = os.path.join(paths.VM, 'scenarios')
@@ -117,7 +117,10 @@ def main():
     name, *words = sys.argv[1:]
     kernel = next((word[7:] for word in words if word.startswith('kernel=')), None)
     suite = next((word[6:] for word in words if word.startswith('suite=')), None)
-    sys.exit(Scenario(name).run('debug' in words, kernel, 'short' in words, suite))
+    chosen = Scenario(name)     # This reads the settings of all scenarios.
+    if 'OPENED_FILES' in os.environ:
+        used.note_in(os.environ['OPENED_FILES'])
+    sys.exit(chosen.run('debug' in words, kernel, 'short' in words, suite))
 
 
 if __name__ == '__main__':
