@@ -75,7 +75,7 @@ want_build() {
 }
 
 in_container() {
-	fail "$1" "run it in a container: ${2-}tests/container make TARGET"
+	fail "$1" "run it in a container: tests/container make TARGET"
 }
 
 # The guests are made of this machine's programs, and boot Debian's kernel for x86-64.
@@ -110,7 +110,7 @@ for group; do
 	csi)   want="$want $csi" ;;
 	lab)   check_lab; want="$want $lab" ;;
 	test)  check_lab; want="$want $check $lab $scenarios" ;;
-	debug) has_source_of_6_1 || in_container "the debug kernel needs Debian 12" "DEBIAN=12 "
+	debug) has_source_of_6_1 || in_container "the debug kernel needs Debian 12"
 	       want="$want $debug" ;;
 	lint)  want="$want $lint" ;;
 	cross) want="$want $cross" ;;
