@@ -2,6 +2,7 @@
 """For pool_faults: the faults in which the pool's own work could do the harm."""
 
 import contextlib
+import re
 
 import _bad_block as blocks
 import _faults_spares
@@ -27,7 +28,8 @@ def blocks_of_thin_pool(node):
 
 
 def copies_begun(node):
-    return _pool.tend_log(node).count('began a new copy')
+    """Not those of the extra volume, which a job may be making."""
+    return len(re.findall(rf'{POOL}/(db|one\d+): began a new copy', _pool.tend_log(node)))
 
 
 # -- a block that cannot be read for a while --
