@@ -112,7 +112,7 @@ static void forget_those_who_left(struct pool_volume *v, const struct sight *s)
 
 /* ---- what the machine of a volume's leader says ---- */
 
-static void note_members(struct pool_volume *v, const struct sight *s,
+static void note_members(struct pool_volume *v, const struct sight *s, const struct memory *m,
 			 const struct sight_copy *copy)
 {
 	const struct sight_group *g = &copy->group;
@@ -129,7 +129,9 @@ static void note_members(struct pool_volume *v, const struct sight *s,
 		voters += p->wanted && p->seen == SEEN_GOOD;
 	}
 	v->size = max(v->size, copy->size);
-	if (copy->used >= v->used + step || copy->used + step <= v->used)
+	/* LVM's figure for a new copy may be older than its data. */
+	if (copy->used >= v->used + step ||
+	    (copy->used + step <= v->used && !memory_has_filled_lately(m, s, v->uuid)))
 		v->used = copy->used;
 	if (v->state == VOLUME_NEW)
 		v->state = VOLUME_FOUNDED;
@@ -190,7 +192,7 @@ static void revise_volume(struct catalog *c, const struct sight *s, const struct
 	note_device(c, v, s);
 	if (!copy || !copy->leads || v->state == VOLUME_DELETED)
 		return;
-	note_members(v, s, copy);
+	note_members(v, s, m, copy);
 	if (v->state == VOLUME_READY)
 		replace(c, s, m, v);
 }
