@@ -288,9 +288,9 @@ if mount -t tmpfs none /lib/modules && mount -t tmpfs none /var/lib; then
 	check "a kernel without headers" advises \
 		"Install linux-image-cloud-amd64 linux-headers-cloud-amd64, because Linux 6.1.0-42-cloud"
 	check "JSON says so" shows --json '"module_missing": *"Install linux-image-cloud-amd64'
-	check "and so do the metrics" shows --metrics '^raftblk_module_missing 1$'
+	check "and so do the metrics" shows --metrics '^raftblk_module_missing{.*} 1$'
 	mkdir /lib/modules/6.1.0-42-cloud-amd64/build
-	check "the metric ends" shows --metrics '^raftblk_module_missing 0$'
+	check "the metric ends" shows --metrics '^raftblk_module_missing{.*} 0$'
 	check "DKMS may still build the module" advises ""
 	kernel 6.1.0-42-cloud-amd64 "1 hour ago" ""
 	check "DKMS has failed" advises "Run 'dkms autoinstall -k 6.1.0-42-cloud-amd64'"

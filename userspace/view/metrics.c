@@ -235,7 +235,7 @@ static void print_next_boot(void)
 	char advice[KERNELS_ADVICE];
 
 	metrics_describe("module_missing", "The newest kernel on this machine has no raftblk module");
-	printf("raftblk_module_missing %d\n", kernels_lack_module(advice));
+	printf("raftblk_module_missing{kernel=\"newest\"} %d\n", kernels_lack_module(advice));
 }
 
 void metrics_print(struct nl_volume *volumes)

@@ -75,7 +75,7 @@ def follow_monitoring(lab):
     n3.kill()
     for proof in ('grep "tank is degraded root .*n3" /run/mails',
                   'grep "next kernel has no raftblk module root .*headers-amd64" /run/mails',
-                  f'grep -x "raftblk_module_missing 1" {COLLECTED}/raftblk.prom',
+                  f'grep -x "raftblk_module_missing.* 1" {COLLECTED}/raftblk.prom',
                   f'grep "^raftblk_pool_state.*degraded" {COLLECTED}/raftblk.prom'):
         lab.wait(lambda proof=proof: not n1.run(proof, check=False).rc, 120, proof, every=3)
     n1.run('systemctl stop raftblk-monitor raftblk-metrics.timer raftblk-metrics', timeout=120)
