@@ -68,13 +68,17 @@ static int begin_verify(struct pool *p, const struct pool_volume *v)
 	return pooled_fail(p, v->name, err);
 }
 
-/* The leader keeps even a new copy while the others have lost blocks.  Then it has to rest. */
+/*
+ * The leader keeps even a new copy while the others have lost blocks.  Then the copy has to rest.
+ * The catalog keeps it at rest only when the other machines have reported their losses.
+ */
 static int give_up_copy(struct pool *p, const struct pool_volume *v, u32 id)
 {
 	int err = copy_ask_removal(p, v, id, KEEP_BLOCKS);
 
 	if (err != -ENODATA)
 		return pooled_fail(p, v->name, err);
+	memory_put_off_long(p->memory, v->uuid, CHORE_START, now_ms());
 	return copy_take_down(p, v->uuid, false) ?:
 	       fail(REFUSED(NO_ROOM), "%s/%s: its new copy has stopped, because it would fill the thin pool",
 		    p->name, v->name);

@@ -178,6 +178,11 @@ void memory_put_off(struct memory *m, const u8 *uuid, u32 kind, u64 now)
 	r->at = now + r->pause;
 }
 
+void memory_put_off_long(struct memory *m, const u8 *uuid, u32 kind, u64 now)
+{
+	recall_of(m, uuid, now)->retry[kind].at = now + PAUSE_MAX_MS;
+}
+
 bool memory_is_due(const struct memory *m, const u8 *uuid, u32 kind, u64 now)
 {
 	const struct recall *r = recall_find(m, uuid);

@@ -86,6 +86,8 @@ bool pool_in_storm(const struct sight *s, const struct catalog *c);
 
 /* This @kind of chore for the volume @uuid should wait.  Each pause is longer than the last. */
 void memory_put_off(struct memory *m, const u8 *uuid, u32 kind, u64 now);
+/* The same, with the longest pause at once. */
+void memory_put_off_long(struct memory *m, const u8 *uuid, u32 kind, u64 now);
 bool memory_is_due(const struct memory *m, const u8 *uuid, u32 kind, u64 now);
 
 /* Something has failed.  @refused: NULL, or the volume whose copy could not be made */
