@@ -22,6 +22,7 @@
 #include "../local/upgrade.h"
 #include "../plan/chores.h"
 #include "../plan/revise.h"
+#include "../plan/room.h"
 #include "../plan/snapshot.h"
 #include "take.h"
 #include "tend.h"
@@ -82,6 +83,15 @@ static int give_up_copy(struct pool *p, const struct pool_volume *v, u32 id)
 	return copy_take_down(p, v->uuid, false) ?:
 	       fail(REFUSED(NO_ROOM), "%s/%s: its new copy has stopped, because it would fill the thin pool",
 		    p->name, v->name);
+}
+
+/* The catalog does not show that a damaged copy is smaller than its volume, so status cannot say it. */
+static int check_room(struct pool *p, const struct pool_volume *v, u64 bytes)
+{
+	if (room_fits(&p->sight->space, bytes, ROOM_REBUILD))
+		return EXIT_OK;
+	return fail(REFUSED(NO_ROOM), "%s/%s: the thin pool %s has no room to build its damaged copy "
+		    "again; enlarge the thin pool", p->name, v->name, p->thin->name);
 }
 
 static int free_snapshot(struct pool *p, const u8 *uuid)
@@ -170,7 +180,7 @@ static int do_chore(struct pool *p, const struct chore *chore, const struct pool
 	case CHORE_JOIN:
 		return copy_join(p, v, &f->refused);
 	case CHORE_RENEW:
-		return copy_renew(p, v, &f->refused);
+		return check_room(p, v, chore->bytes) ?: copy_renew(p, v, &f->refused);
 	case CHORE_EXTEND:
 		return extend(p, v);
 	case CHORE_VERIFY:
@@ -242,6 +252,12 @@ static bool makes_copy(const struct chore *chore)
 	return chore->kind >= CHORE_FOUND && chore->kind <= CHORE_RENEW;
 }
 
+/* A copy that starts may catch up before the next round. */
+static bool may_fill_copy(const struct chore *chore)
+{
+	return chore->kind == CHORE_START || chore->kind == CHORE_JOIN || chore->kind == CHORE_RENEW;
+}
+
 /* 'up' destroys nothing. */
 static bool is_for_up(const struct chore *chore)
 {
@@ -276,7 +292,7 @@ static void do_chores(struct pool *p, const struct catalog *c, bool for_up, stru
 		if (chore->kind == CHORE_START || makes_copy(chore))
 			memory_set_unusable(p->memory, chore->uuid, member_is_unusable(f.refusal),
 					    now_ms());
-		if (!ret && (chore->kind == CHORE_JOIN || chore->kind == CHORE_RENEW))
+		if (!ret && may_fill_copy(chore))
 			memory_note_filling(p->memory, chore->uuid, now_ms());
 		if (ret && chore->kind == CHORE_START)
 			memory_fail_start(p->memory, fail_last, chore->uuid, v, now_ms());

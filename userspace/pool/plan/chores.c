@@ -45,6 +45,11 @@ static bool has_room(const struct list *l, const struct pool_volume *v)
 	       room_for_rebuild(l->c, v, l->s->self, l->pending);
 }
 
+static u64 bytes_lacking(const struct pool_volume *v, const struct sight_copy *copy)
+{
+	return v->used - min(v->used, copy ? copy->used : 0);
+}
+
 /* Each copy that is filled from the others begins here.  Only a ready volume's is a rebuild. */
 static void add_filling(struct list *l, enum chore_kind kind, const struct pool_volume *v)
 {
@@ -54,7 +59,9 @@ static void add_filling(struct list *l, enum chore_kind kind, const struct pool_
 	    !add(l, kind, v->uuid, 0))
 		return;
 	l->rebuilds += rebuilds;
-	l->pending += room_of_rebuild(l->c, v, l->s->self);
+	l->pending += max(room_of_rebuild(l->c, v, l->s->self),
+			  bytes_lacking(v, sight_copy(l->s, v->uuid)));
+	l->chores[l->nr - 1].bytes = l->pending;
 }
 
 /* ---- as a volume's leader ---- */
@@ -283,7 +290,7 @@ static u64 bytes_pending(const struct sight *s, const struct catalog *c, const s
 
 		if (v && ((is_filling(s, v, copy) && !copy->leaderless) ||
 			  (copy->state == COPY_UP && memory_has_filled_lately(m, s, copy->uuid))))
-			bytes += v->used - min(v->used, copy->used);
+			bytes += bytes_lacking(v, copy);
 	}
 	return bytes;
 }

@@ -35,11 +35,16 @@ enum chore_kind {
 
 extern const u8 no_volume[16];
 
-/* @uuid: the volume or snapshot; no_volume if it is for the machine.  @member: to be removed */
+/*
+ * @uuid: the volume or snapshot; no_volume if it is for the machine
+ * @member: to be removed
+ * @bytes: what the new copies here take beyond the figures of LVM, with the one that this begins
+ */
 struct chore {
 	enum chore_kind kind;
 	u8 uuid[16];
 	u32 member;
+	u64 bytes;
 };
 
 #define CHORES_MAX	64

@@ -26,7 +26,7 @@ struct outage {
  * struct recall - what is remembered of one volume or snapshot
  * @bad: for each place that does not work, or has not worked a short while ago
  * @retry: for each kind of chore: its next attempt, and the time between the last two
- * @filling_at: when its new copy here was last begun, or seen without all its data
+ * @filling_at: when its copy here was last begun or started, or seen without all its data
  * @refused: this machine has failed to make its copy
  * @began_verify: tend has begun a comparison since the volume has had more voters than it needs
  * @unusable: the last attempt to start its copy has found that damaged or suspect
