@@ -8,6 +8,8 @@ KDIR ?= $(patsubst %,/lib/modules/%/build,$(shell tests/kernel/headers))
 KVER = $(notdir $(patsubst %/build,%,$(KDIR)))
 DEBUG_KDIR := $(BUILD)/kernel-debug
 PREFIX ?= /usr/local
+# Line numbers are enough to read a trace, and compile faster.  KCFLAGS=-g2 adds the types, for gdb.
+KCFLAGS ?= -g1
 
 SEEDS ?= 2000
 JOBS ?= $(shell nproc)
@@ -52,7 +54,8 @@ define build_module
 		cmp -s "$$f" $(2)/"$$f" || install -D -m 644 "$$f" $(2)/"$$f" || exit 1; done && \
 	(cd $(2) && find kernel -name '*.[ch]' | while read -r f; do \
 		[ -e "$(CURDIR)/$$f" ] || rm "$$f"; done) && \
-	$(MAKE) --no-print-directory -s -C $(1) M=$(2) W=1 RAFTBLK_INJECT=y modules
+	$(MAKE) --no-print-directory -s -C $(1) M=$(2) KCFLAGS='$(KCFLAGS)' \
+		CONFIG_DEBUG_INFO_BTF_MODULES= RAFTBLK_INJECT=y modules
 endef
 
 module-only:
@@ -96,7 +99,7 @@ demo-shards: lab-deps all		## five machines share one volume's shards; one is lo
 check: check-deps		## unit tests, traces, the tool and 200 seeds; no VM; ends with a count
 	@tests/run --check
 
-test: test-deps			## make check, the selftests, and some clusters of VMs; ends with a count
+test: test-deps			## make check, some selftests, and some clusters of VMs; ends with a count
 	@tests/run
 
 test-all: deps			## everything, for hours; goes on where it stopped; MINUTES=N; REST=1: only what failed or never ran

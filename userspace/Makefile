@@ -49,7 +49,7 @@ GENDIR ?= $(UNITDIR)-generators
 
 override CC := ./cc $(CC)
 PKGS := libmnl json-c blkid libgcrypt libsystemd
-CFLAGS ?= -O2 -g
+CFLAGS ?= -O2 -g1
 # -fno-tree-slp-vectorize: see Kbuild; the core is compiled here as well.
 override CFLAGS += -std=gnu11 -fno-tree-slp-vectorize -Wall -Wextra -Werror -Wno-error=deprecated-declarations \
 	-Wshadow -Wstrict-prototypes -Wmissing-prototypes -D_GNU_SOURCE $(CPPFLAGS) \

@@ -4,6 +4,7 @@
  * kernel/linux: it starts the actions of raftblk_replica_next() and reports how they ended.
  */
 #include "sim.h"
+#include "../../kernel/core/log/hash.h"
 #include "../../userspace/module/spec_gen.h"
 
 struct node node[SIM_GROUPS * SIM_PEERS];

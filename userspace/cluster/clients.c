@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "../lib/error.h"
+#include "../lib/random.h"
 #include "../module/features.h"
 #include "../module/volume.h"
 #include "access.h"

@@ -6,6 +6,7 @@
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/random.h"
 #include "../module/command.h"
 #include "../module/features.h"
 #include "../module/observe.h"

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 
 #include "../../kernel/core/format/writers.h"
+#include "../../kernel/core/log/hash.h"
 #include "dump.h"
 
 static const char *op_name(u8 op)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The log in memory: append, cut, stage, complete, checkpoint. */
 #include "../base/crc.h"
+#include "hash.h"
 #include "log.h"
 
 static_assert(sizeof(struct raftblk_disk_record) == 80, "struct raftblk_disk_record");

@@ -18,7 +18,6 @@
 
 #include "../format/entry.h"
 #include "../format/meta.h"
-#include "hash.h"
 #include "spares.h"
 
 #define RAFTBLK_LOG_WRITES	4	/* maximum number of records in flight to the disk */

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include "hash.h"
 #include "window.h"
 
 /* Does @err mean that only the sectors of this read are bad?  Otherwise the disk may be gone. */
