@@ -539,8 +539,8 @@ int main(int argc, char **argv)
 	sigset_t mask;
 	int signals, i;
 
-	if (argc == 3 && !strcmp(argv[1], "wake"))
-		return init_wake(atof(argv[2]));
+	if (argc == 5 && !strcmp(argv[1], "wake"))
+		return init_wake(atof(argv[2]), atoi(argv[3]), argv[4]);
 	if (getpid() == 1)
 		init_boot();
 	for (i = 0; i < SESSIONS; i++)

@@ -42,7 +42,7 @@ enum frame_type {
 
 /* init.c: what PID 1 does before and after the agent's work. */
 void init_boot(void);
-int init_wake(double now);
+int init_wake(double now, int node, const char *uuid);
 void init_poweroff(void) __attribute__((noreturn));
 
 #endif

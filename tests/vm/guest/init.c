@@ -214,21 +214,34 @@ void init_boot(void)
 	kmsg("boot finished");
 }
 
+/* The kernel has read the board's UUID at its boot.  The debug kernel shows none. */
+static int cover_uuid(const char *uuid)
+{
+	static const char shown[] = "/sys/class/dmi/id/product_uuid", own[] = "/run/lab/uuid";
+	FILE *file;
+
+	if (access(shown, F_OK))
+		return 0;
+	file = fopen(own, "w");
+	return !file || fprintf(file, "%s\n", uuid) < 0 || fclose(file) ||
+	       mount(own, shown, NULL, MS_BIND, NULL);
+}
+
 /*
- * The machine was saved after its boot, and goes on now.  It has devices that it does not know yet,
- * and it must not draw the same random numbers as the last time.
+ * A machine was saved after its boot, and goes on now as @node.  It has devices that it does not
+ * know yet, and it must not draw the same random numbers as the others.
  */
-int init_wake(double now)
+int init_wake(double now, int node, const char *uuid)
 {
 	struct timespec ts = { now, (now - (time_t)now) * 1e9 };
 	int fd = open("/dev/urandom", O_RDONLY);
 
-	if (ioctl(fd, RNDRESEEDCRNG) || clock_settime(CLOCK_REALTIME, &ts)) {
+	if (ioctl(fd, RNDRESEEDCRNG) || clock_settime(CLOCK_REALTIME, &ts) || cover_uuid(uuid)) {
 		perror("wake");
 		return 1;
 	}
 	put("/sys/bus/pci/rescan", "1");
-	network(node_number());
+	network(node);
 	return 0;
 }
 

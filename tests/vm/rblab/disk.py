@@ -5,6 +5,7 @@ import os
 import re
 import runpy
 import subprocess
+import sys
 import time
 
 from . import lines, paths
@@ -14,6 +15,7 @@ from .process import Process
 DEVICES = {'virtio': 'virtio-blk-pci,write-cache=on', 'nvme': 'nvme,write-cache=off'}
 UNITS = {'': 1, 'K': 1 << 10, 'M': 1 << 20, 'G': 1 << 30, 'T': 1 << 40}
 MKSYSTEM = f'{paths.VM}/guest/mksystem'
+INSTALLED = f'{paths.LABS}/image/installed'
 SYSTEM_SIZE = runpy.run_path(MKSYSTEM)['SIZE']
 
 
@@ -129,15 +131,37 @@ class Disk:
 class SystemDisk:
     """The disk of a machine that runs Debian with systemd; what it changes is its own."""
 
+    start = 'rdinit=/sbin/system-start'     # on the kernel's command line
+
     def __init__(self, folder, packages, suite):
         self.image = os.path.join(folder, 'system.qcow2')
         self.words = [f'--suite={suite or ""}', *packages]
 
+    def base(self) -> str:
+        return system_image(*self.words)
+
     def create(self):
-        base = system_image(*self.words)
-        subprocess.run(['qemu-img', 'create', '-q', '-f', 'qcow2', '-F', 'raw', '-b', base,
+        subprocess.run(['qemu-img', 'create', '-q', '-f', 'qcow2', '-F', 'raw', '-b', self.base(),
                         self.image], check=True)
 
     def options(self):
         return ['-drive', f'file={self.image},if=none,id=system,cache=unsafe',
                 '-device', 'virtio-blk-pci,drive=system,serial=system']
+
+
+class InstalledDisk(SystemDisk):
+    """The same with raftblk from its apt repository.  It boots Debian's own kernel and initramfs.
+
+    kernel: 'first', or 'next' when the machine has got its update; see guest/mkinstalled
+    """
+
+    start = 'root=LABEL=system rw'
+    kernel = 'first'
+
+    def base(self) -> str:
+        subprocess.run([f'{paths.VM}/guest/mkinstalled'], check=True, stdout=sys.stderr)
+        return f'{INSTALLED}/system.img'
+
+    def options(self) -> list[str]:
+        return [*super().options(), '-kernel', f'{INSTALLED}/{self.kernel}/vmlinuz',
+                '-initrd', f'{INSTALLED}/{self.kernel}/initrd.img']

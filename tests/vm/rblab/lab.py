@@ -27,7 +27,7 @@ class LabError(Exception):
 DEFAULTS = {'nodes': 3, 'disk': '64M', 'kernel': None, 'debug': False,
             'mem': 0, 'smp': 0, 'volatile': True, 'extra_disks': {},
             'sector': 512, 'bus': 'virtio', 'systemd': (), 'packages': (),
-            'suite': None, 'modules': (), 'cpu': None, 'wrapper': (),
+            'suite': None, 'installed': False, 'modules': (), 'cpu': None, 'wrapper': (),
             'bench': False, 'counted': False, 'slow': 1, 'append': '', 'short': False,
             'lifetime': 4 * 3600, 'daemon': False}
 
@@ -42,7 +42,8 @@ class Lab:
     bus ('virtio', or 'nvme': then the disk is /dev/nvme0n1 and has no
     volatile cache), systemd (numbers of the machines that run Debian with systemd,
     on a disk of their own), packages (more of them there), suite (which Debian they run,
-    such as 'trixie'; by default the host's), modules (of the kernel, for them), bench (the tools of the
+    such as 'trixie'; by default the host's), modules (of the kernel, for them), installed (they run
+    Debian 13 with the packages instead; see guest/mkinstalled), bench (the tools of the
     benchmark, and a processor for measuring time), counted (the machines are
     emulated, and Node.instructions() works), slow (10: time passes ten times slower
     in the machines, so that an emulated processor seems as fast as a real one; without
@@ -126,7 +127,8 @@ class Lab:
         self.nodes = [Node(self, n + 1) for n in range(about['nodes'])]
         begun = time.monotonic()
         try:
-            Together([node.booted for node in self.nodes]).join()
+            for node in self.nodes:
+                node.booted()
             self.net.start(about['nodes'])
             for node in self.nodes:
                 os.makedirs(node.folder)

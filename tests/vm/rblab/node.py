@@ -14,7 +14,7 @@ import time
 
 from . import agent, once, paths, qemu, saved
 from .agent import Agent, CommandFailed, NodeDown, TimedOut
-from .disk import Disk, SystemDisk
+from .disk import Disk, InstalledDisk, SystemDisk
 from .process import Process
 
 
@@ -33,7 +33,8 @@ class Node:
         self.disks = [Disk(lab.state, lab.sockets, number, name,
                            lab.about['sector'], lab.about['bus'])
                       for name in lab.disk_names()]
-        self.system = (SystemDisk(self.folder, lab.about['packages'], lab.about['suite'])
+        kind = InstalledDisk if lab.about['installed'] else SystemDisk
+        self.system = (kind(self.folder, lab.about['packages'], lab.about['suite'])
                        if number in lab.about['systemd'] else None)
         self.device = '/dev/vda' if lab.about['bus'] == 'virtio' else '/dev/nvme0n1'
         self._agent = None
@@ -68,7 +69,7 @@ class Node:
         append = about['append']
         if self.system:
             more += self.system.options()
-            append += ' rdinit=/sbin/system-start net.ifnames=0'
+            append += f' {self.system.start} net.ifnames=0'
             append += f' lab.modules={",".join(about["modules"])}'
         self._asleep = not words and self._may_skip_boot()
         if self._asleep:
@@ -77,12 +78,13 @@ class Node:
             with open(f'{state}.log', 'rb') as boot, open(self.console_path, 'ab') as console:
                 shutil.copyfileobj(boot, console)
         self.process = Process.start(
-            self.process.record, self._command(self.lab.sockets, self.console_path, more, append),
+            self.process.record,
+            self._command(self.number, self.lab.sockets, self.console_path, more, append),
             os.path.join(self.folder, 'qemu.log'))
 
-    def _command(self, sockets, console, more=(), append=None):
+    def _command(self, number, sockets, console, more=(), append=None):
         lab = self.lab
-        return qemu.command(self.number, sockets, lab.kernel, lab.initrd, lab.host,
+        return qemu.command(number, sockets, lab.kernel, lab.initrd, lab.host,
                             lab.about['mem'], lab.about['smp'], console, more,
                             append or lab.about['append'])
 
@@ -92,10 +94,10 @@ class Node:
                     or lab.about['bus'] == 'nvme')      # QEMU loads no state beside such a disk
 
     def booted(self):
-        """The file with the state of this machine after its boot, or None if it has to boot."""
+        """The file with the state of a machine after its boot, or None if this one has to boot."""
         if not self._may_skip_boot():
             return None
-        return saved.booted(self._command, self.number, self.lab.boot_timeout())
+        return saved.booted(self._command, self.lab.boot_timeout())
 
     def wait_ready(self, timeout=None):
         """Wait until commands can be run, and the disk is there."""
@@ -107,7 +109,7 @@ class Node:
             said = self.console().splitlines()[-15:] or ['nothing']
             raise NodeDown('\n'.join([f'{error}; its console ends with:', *said])) from error
         if self._asleep:
-            self.run(['/init', 'wake', str(time.time())])
+            self.run(['/init', 'wake', str(time.time()), str(self.number), qemu.uuid(self.number)])
             self._asleep = False
         if self.system:
             self.run('systemctl start network-online.target', timeout=240)

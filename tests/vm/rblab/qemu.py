@@ -43,6 +43,10 @@ class MonitorError(Exception):
     """QEMU refused a command, or is gone."""
 
 
+def uuid(node: int) -> str:
+    return f'6c61622d-0000-4000-8000-{node:012x}'
+
+
 def command(node, sockets, kernel, initrd, host, mem, smp, console, more=(),
             append=''):
     """Without disks and network: these come as words in more.
@@ -74,7 +78,7 @@ def command(node, sockets, kernel, initrd, host, mem, smp, console, more=(),
     program = 'qemu-system-aarch64' if kernel.arch else host.get('qemu', 'qemu-system-x86_64')
     return [*host.get('wrapper', ()), *clock, program, '-nodefaults', '-no-user-config',
             '-display', 'none', '-no-reboot', '-name', f'n{node}',
-            '-uuid', f'6c61622d-0000-4000-8000-{node:012x}',
+            '-uuid', uuid(node),
             '-M', kernel.machine, *speed, '-m', str(mem),
             '-smp', f'{smp},maxcpus={max(smp, 2)},cores=1',
             '-kernel', kernel.image, '-initrd', initrd,
