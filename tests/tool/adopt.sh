@@ -65,16 +65,6 @@ size=10M' | sfdisk -q "$DATA"
 plain 20M
 check "a disk with GPT says where it ends" says 'which has 30(.0)? MiB' adopt --dry-run
 
-# The counters of a process include those of the children that it has waited for.
-truncate -s 0 "$DEV"
-yes | head -c 400M > "$DEV"
-truncate -s 1025G "$DEV"
-traffic=$(adopt --size 1T --yes && awk '/^[rw]char/ { sum += $2 } END { print int(sum / 2^20) }' \
-	"/proc/$BASHPID/io")
-echo "# $traffic MiB read and written"
-# Zeroing the front and the end takes less than 400 MiB more.
-check "adopting 1 TiB reads and writes less than 2 GiB" test "$traffic" -gt 800 -a "$traffic" -lt 1648
-
 # ---- bad input ----
 
 ext4 40M
@@ -170,4 +160,16 @@ tears "join --adopt on the disk of a former member" join
 { head -c 4K /dev/zero | tr '\0' '\2'; head -c 4K /dev/zero | tr '\0' '\1'; tail -c +8193 "$DATA"; } \
 	> "$TMP/applied"
 tears "release of a member that writes once, with entries in its log" release "$TMP/applied"
+
+# ---- a large device ----
+
+# The counters of a process include those of the children that it has waited for.
+truncate -s 0 "$DEV"
+yes | head -c 400M > "$DEV"
+truncate -s 1025G "$DEV"
+traffic=$(adopt --size 1T --yes && awk '/^[rw]char/ { sum += $2 } END { print int(sum / 2^20) }' \
+	"/proc/$BASHPID/io")
+echo "# $traffic MiB read and written"
+# Zeroing the front and the end takes less than 400 MiB more.
+check "adopting 1 TiB reads and writes less than 2 GiB" test "$traffic" -gt 800 -a "$traffic" -lt 1648
 end

@@ -77,7 +77,8 @@ unchanged()
 	rm -f "$TMP/.before"
 	cp "$file" "$TMP/.before"
 	refused "$name" "$@"
-	cmp -s "$TMP/.before" "$file"
+	# A file that is older than its copy was not written.  That spares reading large ones.
+	[[ -f $file && $file -ot $TMP/.before ]] || cmp -s "$TMP/.before" "$file"
 	result $? "$name: nothing changed"
 }
 
