@@ -14,12 +14,12 @@ DEVICE = '/dev/raftblk/vol0'
 SIZE = '16M'
 
 
-def commands():
-    """[(who, command)], without the installation.  The lab's disks need a smaller volume."""
+def commands(size=SIZE):
+    """[(who, command)], without the installation.  size: for the volume, or None for the README's"""
     with open(os.path.join(paths.TOP, 'README.md'), encoding='utf-8') as source:
         found = re.findall(r'^    (n\d|all)# (.*?)(?: +#.*)?$', source.read(), re.M)
-    return [(who, re.sub(r'--size \w+', f'--size {SIZE}', command)) for who, command in found
-            if not command.startswith('apt ')]
+    return [(who, re.sub(r'--size \w+', f'--size {size}', command) if size else command)
+            for who, command in found if not command.startswith('apt ')]
 
 
 def form(lab):
