@@ -19,14 +19,15 @@ arch='gcc make pkgconf libmnl json-c util-linux-libs libgcrypt systemd-libs linu
 csi='protobuf-compiler libprotobuf-dev'
 # systemd is here for systemd-escape.
 check="$tool patch python3 python3-yaml e2fsprogs util-linux fdisk strace mandoc systemd jq
-	xfsprogs btrfs-progs cryptsetup-bin qemu-utils restic $csi python3-grpcio python3-protobuf"
+	xfsprogs btrfs-progs cryptsetup-bin qemu-utils restic"
 package='build-essential debhelper dh-dkms libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev
 	libmount-dev libsystemd-dev pkg-config'
 repo='apt-utils gnupg'
-lab="$tool qemu-system-x86 busybox-static nbdkit nbdkit-plugin-dev python3 python3-yaml
+lab="$tool qemu-system-x86 qemu-utils busybox-static nbdkit nbdkit-plugin-dev python3 python3-yaml
 	e2fsprogs util-linux fdisk kmod cpio xz-utils zstd fio dmsetup lvm2 iproute2 ocfs2-tools
 	thin-provisioning-tools xfsprogs strace libfaketime"
-scenarios='drbd-utils lintian dkms python3-dissononce python3-jsonschema openssl'
+scenarios="drbd-utils lintian dkms python3-dissononce python3-jsonschema openssl $csi python3-grpcio
+	python3-protobuf"
 debug='linux-source-6.1 flex bison bc libelf-dev libssl-dev ccache rsync
 	xz-utils gcc make patch'
 lint='rsync sparse shellcheck linux-source clang libclang-rt-dev flake8 mypy

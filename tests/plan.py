@@ -77,7 +77,6 @@ WITHOUT_MACHINES = [
     Step('tool', 'tests/tool/run --short', 114),
     SIM_BUILD,
     sim('sim', 'run SEEDS=200', 15),
-    CSI,
     TRACE]
 
 GUARDS = [
@@ -94,23 +93,33 @@ GUARDS = [
     make('trace-planted', 'trace', 'planted', 9, 'trace')]
 
 CHECK = Suite([Step('build', f'{MAKE} tool && {HELPERS}', 90), *WITHOUT_MACHINES],
-              leaves='all that needs a virtual machine to `make test`')
+              leaves='virtual machines to `make test`, and the driver for Kubernetes to CI')
+
+# The main promises of a block device.  CI runs all other selftests, and so each new one.
+FIRST_SELFTESTS = ('damage discard events fio flush fs lower_dies lvm open overlap roundtrip trace '
+                   'tune unfit witness wrap').split()
+OTHER_SELFTESTS = sorted({name[:-3] for name in os.listdir(f'{TOP}/tests/kselftest')
+                          if name.endswith('.sh')} - {'lib', *FIRST_SELFTESTS})
 
 TEST = Suite(
-    [BUILD_ALL, selftests('kselftest', '--short', 244),
-     *short(failover=92, pool_readme=86, ocfs2=49, paxos=15),
+    [BUILD_ALL, *short(pool_readme=86, shards=63),
+     selftests('kselftest', f'--short {" ".join(FIRST_SELFTESTS)}', 52),
+     *short(ocfs2=49, paxos=15),
      *WITHOUT_MACHINES],
-    leaves='most scenarios, other kernels, the debug kernel, lint, packages, upgrades and long '
-           'simulations to `make test-all`',
-    budget=960)
+    leaves='most selftests and scenarios, the driver for Kubernetes, other kernels, lint, packages, '
+           'upgrades and long simulations to `make test-all`',
+    budget=660)
 
 # .ci/run runs this after TEST, so much is built already.
 CI = Suite(
-    [replace(BUILD_ALL, cost=0), DEBUG_KERNEL, replace(SIM_BUILD, cost=0), replace(TRACE, cost=0),
+    [replace(BUILD_ALL, cost=0), replace(SIM_BUILD, cost=0), replace(TRACE, cost=0),
      make('unit', 'unit', 'all'),
-     *short(stored_images=102, pool_cache=89, shards=63, lock=40),
-     scenario('debug', 'second_opener', '--debug --short', 160, 'debug-kernel'),
+     selftests('kselftest-rest', f'--short {" ".join(OTHER_SELFTESTS)}', 200),
+     *short(stored_images=102, failover=92, pool_cache=89, lock=40),
+     *short(backup_proof=0, clients=0, power_cut_all=0, read_repair=0, partition_leader=0, fence=0,
+            tampering=0, second_opener=0),
      *GUARDS,
+     CSI,
      Step('labels', 'tests/tool/run labels.sh', 11, 'behaviour'),
      sim('ambush', 'ambush SEEDS=60', 17),
      sim('shards', 'shards SEEDS=100', 12),
@@ -118,7 +127,8 @@ CI = Suite(
      sim('snapshots', 'snapshots SEEDS=200', 7),
      sim('backup', 'backup SEEDS=50', 7),
      make('tend', 'tend', f'JOBS={JOBS} run planted', 80)],
-    leaves='most scenarios, upgrades, other kernels and long simulations to `make test-all`',
+    leaves='most scenarios, upgrades, the debug kernel, other kernels and long simulations to '
+           '`make test-all`',
     budget=2400)
 
 ON_DEBIAN_13 = ('boot_again boot_order failover reboot service service_holders service_layers '
