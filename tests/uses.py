@@ -19,18 +19,22 @@ SIMULATOR = (*CORE, 'userspace/backup/', 'userspace/disk/', 'userspace/lib/', 't
 LAB = 'tests/vm/'
 SCENARIOS = 'tests/vm/scenarios/'
 MACHINES = (*PRODUCT, LAB, 'tests/kernel/', 'tests/tool/', 'tests/release/', 'tests/csi/',
-            'tests/proxmox/', 'tests/bench/', 'debian/', 'Documentation/monitoring/')
+            'tests/proxmox/', 'tests/bench/', 'debian/', 'Documentation/monitoring/',
+            'tests/chroot.sh')
 # So many steps use these that a change there points to none.
-COMMON = {*ALL_SOURCES, *MACHINES, *SIMULATOR} - {'tests/sim/'}
+COMMON = {*ALL_SOURCES, *MACHINES, *SIMULATOR, 'tests/'} - {'tests/sim/'}
 
 # The first pattern that fits a step's command counts.  Any other step uses all sources.
 BY_COMMAND = (
     (r'tests/vm/run ', MACHINES),
-    (r'tests/kselftest/run ', (*MACHINES, 'tests/kselftest/')),
+    (r'tests/kselftest/run ', (*MACHINES, 'tests/kselftest/', 'Documentation/tracing.md')),
     (r'-C tests/sim ', SIMULATOR),
     (r'-C tests/(unit|trace|fuzz) ', (*SIMULATOR, 'tests/unit/', 'tests/trace/', 'tests/fuzz/')),
     (r'-C tests/tend ', (*PRODUCT, 'tests/sim/', 'tests/tend/')),
-    (r'tests/kernel/| module-debug$', (*PRODUCT, 'tests/kernel/')))
+    (r'tests/(csi|proxmox)/|tests/release/csi', (*PRODUCT, 'tests/')),
+    (r'tests/bare ', (*PRODUCT, 'tests/', 'debian/', 'README.md')),
+    (r'tests/kernel/| module-debug$', (*PRODUCT, 'tests/kernel/', 'tests/tool/',
+                                       'Documentation/netlink/')))
 
 # A change in this folder bears most on the steps that have one of these words in their names.
 BEARS_ON = {
