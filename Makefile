@@ -2,6 +2,8 @@
 #
 # The front door.  Everything built lies below build/; `make help` lists targets.
 
+# make splits words at spaces, so 'make clean' would empty another folder.
+$(if $(word 2,$(CURDIR)),$(error move this folder to a path without spaces))
 BUILD := $(CURDIR)/build
 # Kernel to build the module for.
 KDIR ?= $(patsubst %,/lib/modules/%/build,$(shell tests/kernel/headers))
@@ -182,7 +184,8 @@ install-files:
 	+$(SUBMAKE) -C userspace O=$(BUILD) PREFIX=$(PREFIX) install
 	$(if $(DESTDIR),,depmod -a $(KVER))
 	@[ "$(DESTDIR)" ] || [ "$(KVER)" = "$$(uname -r)" ] || \
-		echo "The module is for Linux $(KVER). Start that kernel to use it."
+		echo "The module is for Linux $(KVER), because the running kernel has no headers here." \
+			"Install those, and run 'make install' again. Or install and start Linux $(KVER)."
 
 # Each build has a higher version than those before.  Otherwise apt would keep the package that is
 # installed, and DKMS its module.  If no file has changed since, the commit stands behind the time.

@@ -12,19 +12,19 @@ set -eu
 
 here=$(dirname "$0")
 tool='git gcc make libc6-dev libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev
-	libmount-dev libsystemd-dev pkg-config'
+	libmount-dev libsystemd-dev pkg-config kmod xz-utils'
 fedora='gcc make pkgconf libmnl-devel json-c-devel libblkid-devel libgcrypt-devel systemd-devel
-	kernel-devel'
-arch='gcc make pkgconf libmnl json-c util-linux-libs libgcrypt systemd-libs linux-headers'
+	kernel-devel kmod xz'
+arch='gcc make pkgconf libmnl json-c util-linux-libs libgcrypt systemd-libs linux-headers kmod xz'
 csi='protobuf-compiler libprotobuf-dev'
 # systemd is here for systemd-escape.
 check="$tool patch python3 python3-yaml e2fsprogs util-linux fdisk strace mandoc systemd jq
-	xfsprogs btrfs-progs cryptsetup-bin qemu-utils restic"
+	xfsprogs btrfs-progs cryptsetup-bin qemu-utils restic iproute2"
 package='build-essential debhelper dh-dkms libmnl-dev libjson-c-dev libblkid-dev libgcrypt20-dev
 	libmount-dev libsystemd-dev pkg-config'
 repo='apt-utils gnupg'
 lab="$tool qemu-system-x86 qemu-utils busybox-static nbdkit nbdkit-plugin-dev python3 python3-yaml
-	e2fsprogs util-linux fdisk kmod cpio xz-utils zstd fio dmsetup lvm2 iproute2 ocfs2-tools
+	e2fsprogs util-linux fdisk cpio zstd fio dmsetup lvm2 iproute2 ocfs2-tools
 	thin-provisioning-tools xfsprogs strace libfaketime"
 scenarios="drbd-utils lintian dkms python3-dissononce python3-jsonschema openssl $csi python3-grpcio
 	python3-protobuf"
@@ -47,8 +47,8 @@ has_headers() { [ -e "${KDIR:-/lib/modules/$("$here/kernel/headers")/build}/Make
 
 # Prints what the module and the tool lack here.
 lacking() {
-	for program in cc make pkg-config; do
-		has $program || printf ' %s' $program
+	for program in cc make pkg-config xz depmod; do
+		has $program || [ -x "/sbin/$program" ] || printf ' %s' $program
 	done
 	for library in libmnl json-c blkid libgcrypt libsystemd; do
 		pkg-config --exists $library 2> /dev/null || printf ' %s' $library

@@ -4,10 +4,11 @@
 # shellcheck source=tests/tool/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-# To install the package would start a server.
+# To install the package would start a server.  From Debian 13 on, the tool has a package of its own.
 PATH=$PATH:$O/prometheus/usr/bin
 command -v promtool > /dev/null ||
-	(cd "$TMP" && apt-get download prometheus && dpkg-deb -x ./*.deb "$O/prometheus") 2>&1 | sed 's/^/# /'
+	(cd "$TMP" && { apt-get download promtool 2> /dev/null || apt-get download prometheus; } &&
+		dpkg-deb -x ./*.deb "$O/prometheus") 2>&1 | sed 's/^/# /'
 
 # fires NAME ALERT LABELS SERIES=VALUES...: after six minutes, or $AFTER, ALERT fires with these
 # labels, and only with them.  There is a value every 15 seconds.
