@@ -12,13 +12,15 @@ from _common import each, expect
 from _page import type_on
 
 LAB = {'nodes': 3, 'systemd': [1, 2, 3], 'installed': True, 'extra_disks': {'b': '4G'},
-       'mem': 768, 'slow': 2}
+       'mem': 768, 'slow': 2,     # Without these, an emulated machine boots much sooner.
+       'append': 'systemd.show_status=0 systemd.mask=getty.target apparmor=0'}
 TIMEOUT = 1500
 MODULE = False
 LONG = True
 
 
 def connect(node):
+    node.run('systemctl start multi-user.target && udevadm settle', timeout=120)
     node.run('cat >/etc/network/interfaces && ifup eth0',
              input=f'auto eth0\niface eth0 inet static\n\taddress {node.address}/24\n')
     node.run(f'echo {node.name} >/etc/hostname && hostname {node.name}')
