@@ -72,6 +72,7 @@ static void forbid_system_calls(void)
 static ssize_t write_output(void *unused, const char *text, size_t bytes)
 {
 	current->named_undrain |= !!memmem(text, bytes, "--undrain", strlen("--undrain"));
+	current->blamed |= !!memmem(text, bytes, "not done its part", strlen("not done its part"));
 	if (memmem(text, bytes, " from ", strlen(" from ")) && *text >= '1' && *text <= '9')
 		current->planned++;
 	return tracing ? fwrite(text, 1, bytes, report) : bytes;
@@ -100,6 +101,8 @@ static void run_seed(void)
 	if (seed % 5 == 0)
 		verdict_check();
 	final();
+	if (seed % 50 == 1)
+		story_resize_without_one();
 }
 
 static bool seed_passes(struct counters *shared)

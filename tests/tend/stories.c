@@ -129,3 +129,21 @@ void story_suspect_founder(void)
 		return;
 	}
 }
+
+/* A volume is to grow while one of its machines is away.  The others are well. */
+void story_resize_without_one(void)
+{
+	struct volume *v = story_volume();
+	struct node *asker;
+
+	if (!v || v->group.nr < 3)
+		return;
+	asker = node_of(v->group.member[0].machine);
+	await_command(asker);
+	node_power_off(node_of(v->group.member[1].machine), FOR_EVER);
+	run_for(20 * SECOND);
+	command(asker, "resize " POOL "/%s %uG", v->name, (u32)(v->size / GIB) + 1);
+	await_command(asker);
+	if (asker->command.blamed)
+		wrong("'%s' blames a machine that is well", asker->command.line);
+}

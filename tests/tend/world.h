@@ -263,6 +263,7 @@ struct intent {
  * @saw_upgraded: a bit for each volume that it has listed as upgraded
  * @taken, @gave_up: the last snapshot that it has asked for; it has deleted that again
  * @drained, @named_undrain: the machine that it has left drained; it has printed how to undo that
+ * @blamed: it has said that a machine has not done its part
  * @sight, @catalog: those of a tend, for the oracle
  */
 struct process {
@@ -286,6 +287,7 @@ struct process {
 	bool gave_up;
 	struct node *drained;
 	bool named_undrain;
+	bool blamed;
 	const struct sight *sight;
 	const struct catalog *catalog;
 	ucontext_t context;
@@ -598,6 +600,7 @@ void room_final_snapshot(void);
 struct volume *story_volume(void);
 void story_busy_machine(void);
 void story_same_order(void);
+void story_resize_without_one(void);
 void story_suspect_founder(void);
 void story_accepted_snapshot(void);
 void story_other_writer(struct node *admin);
