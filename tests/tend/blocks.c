@@ -241,8 +241,7 @@ void blocks_final_move(struct node *admin)
 			wrong("'%s' does not let the old copy go", admin->command.line);
 		blocks_rewrite(v);
 	}
-	for_each_machine(n)
-		n->copy[v->nr].unreadable_until = 0;
+	blocks_make_readable();
 }
 
 /* In a pool that is well: only one copy can read a block, and nobody knows that yet. */

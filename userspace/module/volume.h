@@ -56,6 +56,12 @@ static inline bool volume_service_needs_upgrade(const struct nl_volume *vol)
 	return vol->has.service && vol->has.client_name && vol->features && !volume_has_leases(vol);
 }
 
+/* Has the last comparison of the copies left differences behind? */
+static inline bool volume_copies_differ(const struct nl_volume *vol)
+{
+	return !vol->verify.running && vol->verify.differ != vol->verify.mended;
+}
+
 /* In a pool, a copy's node id ends with the copy.  Return the id of its machine then, else @id. */
 u64 member_lasting_id(struct nl_volume *vol, u64 id);
 

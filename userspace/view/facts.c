@@ -64,7 +64,7 @@ void facts_read(struct nl_volume *vol, struct raftblk_facts *f)
 		.electing_ms = vol->electing,
 		.leaders_lost = vol->leaders_lost,
 		.lost_blocks = vol->lost_blocks,
-		.differ = !vol->verify.running && vol->verify.differ != vol->verify.mended,
+		.differ = volume_copies_differ(vol),
 		.no_service = service_is_missing(vol),
 	};
 	list_for_each(m, vol->members)

@@ -134,6 +134,17 @@ static inline bool raftblk_config_votes(const struct raftblk_config *c, u32 id)
 	return slot >= 0 && raftblk_member_votes(&c->member[slot]);
 }
 
+/* Does a learner wait to replace member @id? */
+static inline bool raftblk_config_is_replaced(const struct raftblk_config *c, u32 id)
+{
+	u32 i;
+
+	for (i = 0; i < c->nr; i++)
+		if (c->member[i].replaces == id)
+			return true;
+	return false;
+}
+
 /* A witness votes and keeps the log, and has no data area. */
 static inline bool raftblk_member_has_data(const struct raftblk_member *m)
 {

@@ -12,11 +12,11 @@ import _faults_spares
 import _lost_root
 from _common import each, expect
 from _faults_site import SIZES, copy_disk
+from _lost_root import ROOT
 from _lvm import HEADER, LABEL, read_sector, text_sectors, write_sector
 from _pool import POOL
 from _shards import GROUP, logical_volumes
 
-ROOT = f'/dev/{GROUP}/{POOL}-root'
 THIN_METADATA = f'/dev/mapper/{GROUP}-{POOL}--thin_tmeta'
 DATA_START = 152        # in struct raftblk_disk_super; `dump` refuses a member that is up
 LVM_METADATA = 4096, (1 << 20) - 4096

@@ -246,14 +246,6 @@ static void await_reports(struct pool *p, struct job *j)
 		poll_job(p, j);
 }
 
-static bool is_replaced(const struct raftblk_config *config, u32 id)
-{
-	for (const struct raftblk_member *m = config->member; m < config->member + config->nr; m++)
-		if (m->replaces == id)
-			return true;
-	return false;
-}
-
 /* Let all copies go that are not wanted.  A failure shows as a job that does not get on. */
 static void give_up_blocks(struct pool *p, const struct pool_volume *v)
 {
@@ -263,7 +255,7 @@ static void give_up_blocks(struct pool *p, const struct pool_volume *v)
 		return;
 	for (const struct raftblk_member *m = config.member; m < config.member + config.nr; m++)
 		if (volume_place(v, m->machine) ? !volume_wants(v, m->machine) :
-						  is_replaced(&config, m->id))
+						  raftblk_config_is_replaced(&config, m->id))
 			copy_ask_removal(p, v, m->id, GIVE_UP_BLOCKS);
 }
 

@@ -117,7 +117,7 @@ static void look_at_group(struct sight_copy *copy, struct nl_volume *vol)
 	copy->settled = vol->config_index <= vol->commit;
 	copy->size = vol->size;
 	copy->verifying = vol->verify.running;
-	copy->differs = !vol->verify.running && vol->verify.differ != vol->verify.mended;
+	copy->differs = volume_copies_differ(vol);
 	copy->verified = vol->verify.has.ended && !vol->verify.running && !vol->verify.status &&
 			 !vol->verify.in_part && !copy->differs;
 	list_for_each(m, vol->members) {

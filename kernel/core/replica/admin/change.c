@@ -134,16 +134,6 @@ static bool addr_is_taken(const struct raftblk_config *config, const struct raft
 	return false;
 }
 
-static bool is_replaced(const struct raftblk_config *config, u32 id)
-{
-	u32 i;
-
-	for (i = 0; i < config->nr; i++)
-		if (config->member[i].replaces == id)
-			return true;
-	return false;
-}
-
 /* ---- join ---- */
 
 /* Find the joiner in the present configuration.  It is there if the request was repeated. */
@@ -172,7 +162,7 @@ static int join_replaces(const struct raftblk_config *config, struct raftblk_cha
 		return -EINPROGRESS;
 	if (old < 0)
 		return -ENOENT;
-	if (is_replaced(config, c->member.replaces))
+	if (raftblk_config_is_replaced(config, c->member.replaces))
 		return -EALREADY;
 	/* Both must have data, or neither, because a witness must not replace the last copy. */
 	if (raftblk_member_has_data(&config->member[old]) == c->witness)
@@ -314,7 +304,7 @@ static int remove_build(struct raftblk_replica *rep, struct raftblk_config *conf
 	if (raftblk_lost_guards(rep, id) && raft_may_have_last_block(&rep->raft, rep->now, id))
 		return -ENODATA;
 	/* While a forced removal waits, the replacement does not wait for lost blocks. */
-	if (is_replaced(config, id))
+	if (raftblk_config_is_replaced(config, id))
 		return c->force ? -EAGAIN : -EALREADY;
 	if (is_last_voter(config, m))
 		return -EBUSY;
@@ -336,7 +326,8 @@ static int set_build(struct raftblk_replica *rep, struct raftblk_config *config,
 			return -EADDRINUSE;
 		m->addr = c->member.addr;
 	}
-	if (c->role != RAFTBLK_SET_KEEP && (m->replaces || is_replaced(config, c->to)))
+	if (c->role != RAFTBLK_SET_KEEP &&
+	    (m->replaces || raftblk_config_is_replaced(config, c->to)))
 		return -EALREADY;
 	if (c->role == RAFTBLK_SET_VOTER && !votes)
 		m->flags |= RAFTBLK_MEMBER_PROMOTE;
