@@ -15,7 +15,7 @@ SIZE = '16M'
 
 
 def commands(size=SIZE):
-    """[(who, command)], without the installation.  size: for the volume, or None for the README's"""
+    """[(who, command)], without the installation.  size: the volume's, or None as in the README"""
     with open(os.path.join(paths.TOP, 'README.md'), encoding='utf-8') as source:
         found = re.findall(r'^    (n\d|all)# (.*?)(?: +#.*)?$', source.read(), re.M)
     return [(who, re.sub(r'--size \w+', f'--size {size}', command) if size else command)

@@ -85,7 +85,7 @@ static int give_up_copy(struct pool *p, const struct pool_volume *v, u32 id)
 		    p->name, v->name);
 }
 
-/* The catalog does not show that a damaged copy is smaller than its volume, so status cannot say it. */
+/* Status cannot say this, because the catalog does not show how small a damaged copy is. */
 static int check_room(struct pool *p, const struct pool_volume *v, u64 bytes)
 {
 	if (room_fits(&p->sight->space, bytes, ROOM_REBUILD))
@@ -255,7 +255,8 @@ static bool makes_copy(const struct chore *chore)
 /* A copy that starts may catch up before the next round. */
 static bool may_fill_copy(const struct chore *chore)
 {
-	return chore->kind == CHORE_START || chore->kind == CHORE_JOIN || chore->kind == CHORE_RENEW;
+	return chore->kind == CHORE_START || chore->kind == CHORE_JOIN ||
+	       chore->kind == CHORE_RENEW;
 }
 
 /* 'up' destroys nothing. */
