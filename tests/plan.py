@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 """Which tests belong to `make check`, `make test`, .ci/run and `make test-all`.  ./run runs them.
 
-A step's cost is the processor time that it took on the machine that testing.md names, in seconds,
-with nothing built before.  The costs of a suite must fit its budget.  So a test that is added to a
-full suite has to push another one out.
+The processor time of a suite's steps, from costs.txt, must fit its budget.  So a test that is added
+to a full suite has to push another one out.
 """
 
 import os
@@ -24,7 +23,6 @@ from rblab.scenario import Scenario, all_names  # noqa: E402
 class Step:
     name: str
     command: str
-    cost: int = 0
     after: str = ''         # a step that builds or fetches what this one needs
     machines: bool = False  # it starts virtual machines
     alone: bool = False     # other load would falsify it, so it waits until the others have ended
@@ -35,98 +33,111 @@ class Step:
 class Suite:
     """The first step runs alone.  The others begin in their order, so long ones come early."""
 
+    name: str
     steps: list
     leaves: str = ''
-    budget: int = 0
-
-    def cost(self):
-        return sum(step.cost for step in self.steps)
+    budget: int = 0         # in seconds of a processor
 
 
-def make(name, folder, targets, cost=0, after=''):
-    return Step(name, f'{MAKE} -C tests/{folder} O={BUILD} {targets}', cost, after)
+def make(name, folder, targets, after=''):
+    return Step(name, f'{MAKE} -C tests/{folder} O={BUILD} {targets}', after)
 
 
-def sim(name, targets, cost=0):
-    return make(name, 'sim', f'JOBS={JOBS} {targets}', cost, 'sim-build')
+def sim(name, targets):
+    return make(name, 'sim', f'JOBS={JOBS} {targets}', 'sim-build')
 
 
-def selftests(name, words='', cost=0, after=''):
-    return Step(name, f'tests/kselftest/run {words}', cost, after, True)
+def selftests(name, words='', after=''):
+    return Step(name, f'tests/kselftest/run {words}', after, True)
 
 
-def scenario(group, name, words='', cost=0, after=''):
-    return Step(f'{group}/{name}', f'tests/vm/run {words} {name}', cost, after, True,
+def scenario(group, name, words='', after=''):
+    return Step(f'{group}/{name}', f'tests/vm/run {words} {name}', after, True,
                 alone=name == 'write_cost')
 
 
-def short(**costs):
-    return [scenario('vm', name, '--short', cost) for name, cost in costs.items()]
+def short(names):
+    return [scenario('vm', name, '--short') for name in names.split()]
 
 
 HELPERS = f'{MAKE} -C tests/tool O={BUILD}'
-BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}', 153)
-SIM_BUILD = make('sim-build', 'sim', 'build', 28)
-UNIT = make('unit', 'unit', 'run', 70)
-CSI = Step('csi', 'tests/csi/run', 69)
-TRACE = make('trace', 'trace', 'run', 7)
-DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug', 1132)
+BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}')
+SIM_BUILD = make('sim-build', 'sim', 'build')
+UNIT = make('unit', 'unit', 'run')
+CSI = Step('csi', 'tests/csi/run')
+TRACE = make('trace', 'trace', 'run')
+DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug')
+
+
+def other_scripts(folder, but):
+    return sorted({name[:-3] for name in os.listdir(f'{TOP}/tests/{folder}')
+                   if name.endswith('.sh')} - {'lib', *but})
+
+
+def tool_tests(name, scripts):
+    return Step(name, 'tests/tool/run --short ' + ' '.join(f'{each}.sh' for each in scripts))
+
+
+# These cut the power at each write.  As a step of their own, they use a second processor.
+CUTTING = 'adopt convert large_writes witness'.split()
 
 WITHOUT_MACHINES = [
+    tool_tests('tool', other_scripts('tool', CUTTING)),
+    tool_tests('tool-cuts', CUTTING),
     UNIT,
-    Step('tool', 'tests/tool/run --short', 114),
     SIM_BUILD,
-    sim('sim', 'run SEEDS=200', 15),
+    sim('sim', 'run SEEDS=200'),
     TRACE]
 
 GUARDS = [
-    Step('lint', 'tests/lint/run', 262),
-    Step('package', 'tests/package/run', 107),
-    Step('behaviour', 'tests/release/behaviour/run', 62),
-    Step('interface', 'tests/release/interface/run', 6),
-    Step('csi-released', 'tests/release/csi', 36),
-    Step('proxmox', 'tests/proxmox/run', 15),
-    Step('runner', 'tests/selftest', 1),
-    Step('bench-figures', 'tests/bench/selftest', 1),
-    sim('planted', 'planted', 143),
-    make('unit-planted', 'unit', 'planted', 20, 'unit'),
-    make('trace-planted', 'trace', 'planted', 9, 'trace')]
+    Step('lint', 'tests/lint/run'),
+    Step('package', 'tests/package/run'),
+    Step('behaviour', 'tests/release/behaviour/run'),
+    Step('interface', 'tests/release/interface/run'),
+    Step('csi-released', 'tests/release/csi'),
+    Step('proxmox', 'tests/proxmox/run'),
+    Step('runner', 'tests/selftest'),
+    Step('bench-figures', 'tests/bench/selftest'),
+    sim('planted', 'planted'),
+    make('unit-planted', 'unit', 'planted', 'unit'),
+    make('trace-planted', 'trace', 'planted', 'trace')]
 
-CHECK = Suite([Step('build', f'{MAKE} tool && {HELPERS}', 90), *WITHOUT_MACHINES],
-              leaves='virtual machines to `make test`, and the driver for Kubernetes to CI')
+CHECK = Suite(
+    'check', [Step('build', f'{MAKE} tool && {HELPERS}'), *WITHOUT_MACHINES],
+    leaves='virtual machines to `make test`, and the driver for Kubernetes to CI')
 
 # The main promises of a block device.  CI runs all other selftests, and so each new one.
 FIRST_SELFTESTS = ('damage discard events fio flush fs lower_dies lvm open overlap roundtrip trace '
                    'tune unfit witness wrap').split()
-OTHER_SELFTESTS = sorted({name[:-3] for name in os.listdir(f'{TOP}/tests/kselftest')
-                          if name.endswith('.sh')} - {'lib', *FIRST_SELFTESTS})
+OTHER_SELFTESTS = other_scripts('kselftest', FIRST_SELFTESTS)
 
 TEST = Suite(
-    [BUILD_ALL, *short(pool_readme=86, shards=63),
-     selftests('kselftest', f'--short {" ".join(FIRST_SELFTESTS)}', 52),
-     *short(ocfs2=49, paxos=15),
+    'test',
+    [BUILD_ALL, *short('ocfs2 shards pool_readme'),
+     selftests('kselftest', f'--short {" ".join(FIRST_SELFTESTS)}'),
+     *short('paxos'),
      *WITHOUT_MACHINES],
-    leaves='most selftests and scenarios, the driver for Kubernetes, other kernels, lint, packages, '
-           'upgrades and long simulations to `make test-all`',
+    leaves='most selftests and scenarios, the driver for Kubernetes, other kernels, lint, '
+           'packages, upgrades and long simulations to `make test-all`',
     budget=660)
 
 # .ci/run runs this after TEST, so much is built already.
 CI = Suite(
-    [replace(BUILD_ALL, cost=0), replace(SIM_BUILD, cost=0), replace(TRACE, cost=0),
+    'ci',
+    [BUILD_ALL, SIM_BUILD, TRACE,
      make('unit', 'unit', 'all'),
-     selftests('kselftest-rest', f'--short {" ".join(OTHER_SELFTESTS)}', 200),
-     *short(stored_images=102, failover=92, pool_cache=89, lock=40),
-     *short(read_repair=95, backup_proof=69, power_cut_all=60, tampering=60, clients=51,
-            partition_leader=49, fence=33, second_opener=29),
+     selftests('kselftest-rest', f'--short {" ".join(OTHER_SELFTESTS)}'),
+     *short('stored_images failover pool_cache lock read_repair backup_proof power_cut_all '
+            'tampering clients partition_leader fence second_opener'),
      *GUARDS,
      CSI,
-     Step('labels', 'tests/tool/run labels.sh', 11, 'behaviour'),
-     sim('ambush', 'ambush SEEDS=60', 17),
-     sim('shards', 'shards SEEDS=100', 12),
-     sim('pool', 'pool SEEDS=100', 11),
-     sim('snapshots', 'snapshots SEEDS=200', 7),
-     sim('backup', 'backup SEEDS=50', 7),
-     make('tend', 'tend', f'JOBS={JOBS} run planted', 80)],
+     Step('labels', 'tests/tool/run labels.sh', 'behaviour'),
+     sim('ambush', 'ambush SEEDS=60'),
+     sim('shards', 'shards SEEDS=100'),
+     sim('pool', 'pool SEEDS=100'),
+     sim('snapshots', 'snapshots SEEDS=200'),
+     sim('backup', 'backup SEEDS=50'),
+     make('tend', 'tend', f'JOBS={JOBS} run planted')],
     leaves='most scenarios, upgrades, the debug kernel, other kernels and long simulations to '
            '`make test-all`',
     budget=2400)
@@ -156,7 +167,7 @@ def on_stock_kernel(name):
             for first in range(1, 20, 2)]
 
 
-ALL = Suite([
+ALL = Suite('all', [
     BUILD_ALL, SIM_BUILD, DEBUG_KERNEL,
     Step('backports', 'tests/kernel/newer --image bookworm-backports'),
     Step('sid', 'tests/kernel/newer --image sid'),

@@ -15,10 +15,12 @@ import uses
 FAILED, TOUCHED, NEVER_RAN, OLD, HOLDS = STATES = (
     'failed', 'touched', 'never ran', 'old', 'holds')
 
+GUESS = 300     # seconds for a step that nobody has measured
+
 
 class Results:
-    def __init__(self, path, top):
-        self.path, self.top = path, top
+    def __init__(self, path, top, costs):
+        self.path, self.top, self.costs = path, top, costs
         self.sources = uses.Sources(top)
         self.steps = self._read()
 
@@ -49,9 +51,17 @@ class Results:
                    for word in uses.BEARS_ON.get(use, '').split())
         return TOUCHED if own or near else OLD
 
-    def seconds(self, step):
-        """How long it took when it last passed, or None."""
+    def _seconds(self, step):
         return self.steps.get(step.name, {}).get('seconds')
+
+    def measured(self, step):
+        """How long it took when it last passed here, or else by costs.txt, or None."""
+        here, cost = self._seconds(step), self.costs.of(step)
+        return cost.seconds if here is None and cost else here
+
+    def expected(self, step):
+        seconds = self.measured(step)
+        return GUESS if seconds is None else seconds
 
     def by_urgency(self, steps):
         """Leave out those that hold.  Within each state, the oldest result comes first."""
@@ -75,7 +85,7 @@ class Results:
         entry = {'command': run.step.command, 'uses': self._digests(run.step, run.opened()),
                  'passed': run.passed, 'failed': len(run.failures),
                  'skipped': max(run.skipped - run.step.skips, 0),
-                 'seconds': self.seconds(run.step) if run.failures else round(run.seconds),
+                 'seconds': self._seconds(run.step) if run.failures else round(run.seconds),
                  'at': time.strftime('%F %T')}
         with open(f'{self.path}.lock', 'w', encoding='utf-8') as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)

@@ -10,6 +10,8 @@ import os
 import re
 import subprocess
 
+import costs
+
 ALL_SOURCES = ('',)
 MODULE = ('Kbuild', 'kernel/')
 PRODUCT = (*MODULE, 'Makefile', 'userspace/')
@@ -62,14 +64,14 @@ def covers(use, path):
 
 
 class Sources:
-    """The files of a checkout as they are now, whether they are committed or not."""
+    """The files of a checkout as they are now, committed or not.  The costs are no source."""
 
     def __init__(self, top):
         listed = subprocess.run(
             ['git', '-C', top, 'ls-files', '-z', '--cached', '--others', '--exclude-standard'],
             capture_output=True, check=False).stdout
         self.sums, self._digests = {}, {}
-        for path in sorted(set(os.fsdecode(listed).split('\0'))):
+        for path in sorted(set(os.fsdecode(listed).split('\0')) - {costs.FILE}):
             if os.path.isfile(f'{top}/{path}'):
                 with open(f'{top}/{path}', 'rb') as source:
                     self.sums[path] = hashlib.sha256(source.read()).hexdigest()
