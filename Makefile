@@ -18,8 +18,9 @@ JOBS ?= $(shell nproc)
 
 # A second make finds the headers that the first one has installed.  It uses all processors.
 SUBMAKE = $(MAKE) --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS))
+DRY_RUN = $(findstring n,$(firstword -$(MAKEFLAGS)))
 
-.PHONY: all deps build-deps check-deps lab-deps test-deps module module-debug module-newer tool demo demo-shared demo-shards check \
+.PHONY: all deps build-deps check-deps lab-deps lab-build test-deps module module-debug module-newer tool demo demo-shared demo-shards check \
 	demo-pool demo-kubernetes demo-proxmox deb-csi deb-proxmox test test-all test-unit test-trace test-sim test-planted test-tool test-kselftest test-vm \
 	test-debug lint lab lab-shell lab-down bench bench-takeover bench-shards profile bench-insn deb install \
 	bench-speed bench-cost bench-pool install-files compile_commands.json repo test-status tags clean help module-only
@@ -50,7 +51,7 @@ test-deps:
 # Two builds at a time would mix old and new objects, so the second one waits.
 define build_module
 	@test -n "$(1)" || { echo "no kernel headers found: run 'make build-deps'" >&2; exit 1; }
-	+@$(if $(findstring n,$(firstword -$(MAKEFLAGS))),echo "builds the module in $(2)"; exit;) \
+	+@$(if $(DRY_RUN),echo "builds the module in $(2)"; exit;) \
 	mkdir -p $(2) && exec 9> $(2)/.lock && flock 9 && \
 	find Kbuild kernel -type f | while read -r f; do \
 		cmp -s "$$f" $(2)/"$$f" || install -D -m 644 "$$f" $(2)/"$$f" || exit 1; done && \
@@ -80,13 +81,18 @@ tool:
 	@$(if $(findstring s,$(firstword -$(MAKEFLAGS))),:,echo "Building the tool")
 	+@$(SUBMAKE) -C userspace O=$(BUILD)
 
-demo: lab-deps all			## the whole story on the terminal: form, write, kill the leader, go on; ELECTION=paxos
+# The lab fetches its kernel while the compiler works.
+lab-build: lab-deps
+	+@$(if $(DRY_RUN),:,tests/vm/lab prepare) & $(SUBMAKE) module tool; built=$$?; \
+	wait $$! && exit $$built
+
+demo: lab-build			## the whole story on the terminal: form, write, kill the leader, go on; ELECTION=paxos
 	@tests/vm/demo $(ELECTION)
 
-demo-shared: lab-deps all		## three machines write into one directory, and one of them is killed
+demo-shared: lab-build		## three machines write into one directory, and one of them is killed
 	@tests/vm/demo-shared
 
-demo-pool: lab-deps all		## four machines with several volumes; one dies, and its copies come back
+demo-pool: lab-build		## four machines with several volumes; one dies, and its copies come back
 	@tests/vm/demo-pool
 
 demo-kubernetes: deps all	## a pod's node dies, and the pod finds its data on another; needs micromamba
@@ -95,7 +101,7 @@ demo-kubernetes: deps all	## a pod's node dies, and the pod finds its data on an
 demo-proxmox: deps all		## a guest migrates through the plugin for Proxmox, and survives the loss of its node
 	@tests/vm/demo-proxmox
 
-demo-shards: lab-deps all		## five machines share one volume's shards; one is lost and replaced
+demo-shards: lab-build		## five machines share one volume's shards; one is lost and replaced
 	@tests/vm/demo-shards
 
 check: check-deps		## unit tests, traces, the tool and 200 seeds; no VM; ends with a count
@@ -138,7 +144,7 @@ test-debug: deps all module-debug	## the same on a KASAN + lockdep + kmemleak ke
 lint: deps			## checkpatch, sparse, W=1, shellcheck, perlcritic, flake8, mypy
 	@tests/lint/run
 
-lab: lab-deps all			## three VMs to play with
+lab: lab-build			## three VMs to play with
 	@tests/vm/lab up 3 --tutorial
 
 lab-shell:			## a shell in one of them: N=2

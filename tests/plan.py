@@ -78,12 +78,12 @@ def tool_tests(name, scripts):
     return Step(name, 'tests/tool/run --short ' + ' '.join(f'{each}.sh' for each in scripts))
 
 
-# These cut the power at each write.  As a step of their own, they use a second processor.
-CUTTING = 'adopt convert large_writes witness'.split()
+# The slowest scripts.  As a step of their own, they use a second processor.
+SLOW_SCRIPTS = 'adopt convert large_writes witness'.split()
 
 WITHOUT_MACHINES = [
-    tool_tests('tool', other_scripts('tool', CUTTING)),
-    tool_tests('tool-cuts', CUTTING),
+    tool_tests('tool', other_scripts('tool', SLOW_SCRIPTS)),
+    tool_tests('tool-slow', SLOW_SCRIPTS),
     UNIT,
     SIM_BUILD,
     sim('sim', 'run SEEDS=200'),

@@ -43,9 +43,9 @@ class Kernel:
         subprocess.run([f'{paths.TOP}/tests/kernel/build-debug'], check=True)
         return cls(os.path.join(paths.KERNELS, 'debug'))
 
-    def initramfs(self, bench=False):
+    def initramfs(self, *options):
         got = subprocess.run(
-            [f'{paths.VM}/guest/mkinitramfs{f"-{self.arch}" if self.arch else ""}', self.folder]
-            + (['--bench'] if bench else []),
+            [f'{paths.VM}/guest/mkinitramfs{f"-{self.arch}" if self.arch else ""}', self.folder,
+             *options],
             check=True, text=True, stdout=subprocess.PIPE)
         return got.stdout.strip()

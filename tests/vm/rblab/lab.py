@@ -95,6 +95,12 @@ class Lab:
         self.nodes = [Node(self, n + 1) for n in range(self.about['nodes'])]
         return self
 
+    def prepare(self):
+        """Fetch the kernel, and try KVM.  raftblk may be half built meanwhile."""
+        self.kernel = Kernel.stock()
+        self.initrd = self.kernel.initramfs('--bare')
+        host.facts(self._trial)
+
     def up(self, say=lambda text: None):
         """Start everything; return when all machines answer."""
         sweep()
@@ -107,7 +113,7 @@ class Lab:
         about['mem'] = about['mem'] or (768 if self.kernel.debug or self.kernel.arch else 384)
         about['smp'] = (4 if self.kernel.finds_races else about['smp']
                         or (2 if self.kernel.debug and not about['short'] else 1))
-        self.initrd = self.kernel.initramfs(about['bench'])
+        self.initrd = self.kernel.initramfs(*['--bench'] if about['bench'] else [])
         self.host = {'kvm': False} if self.kernel.arch else host.facts(self._trial)
         if about['counted']:
             self.host.update(kvm=False, cpu='max')

@@ -163,7 +163,7 @@ def places(node):
             for volume in catalog(node)['volumes']}
 
 
-def await_whole(lab, node, count, without=(), timeout=600):
+def await_whole(lab, node, count, without=(), timeout=600, every=5):
     """Wait until that many volumes have all their copies, and none on these machines."""
     def whole():
         volumes = (catalog(node) or {}).get('volumes', [])
@@ -172,7 +172,7 @@ def await_whole(lab, node, count, without=(), timeout=600):
             and not any(place['wanted'] and place['machine'] in without
                         for place in volume['places'])
             for volume in volumes)
-    lab.wait(whole, timeout, f'{count} volumes with all their copies', every=5)
+    lab.wait(whole, timeout, f'{count} volumes with all their copies', every=every)
 
 
 def create_many(lab, node, count):
