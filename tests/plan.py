@@ -61,7 +61,7 @@ def short(names):
 
 
 HELPERS = f'{MAKE} -C tests/tool O={BUILD}'
-BUILD_ALL = Step('build', f'{MAKE} all && {HELPERS}')
+BUILD_ALL = Step('build', f'{MAKE} lab-build && {HELPERS}')
 SIM_BUILD = make('sim-build', 'sim', 'build')
 UNIT = make('unit', 'unit', 'run')
 CSI = Step('csi', 'tests/csi/run')

@@ -41,7 +41,7 @@ PLANTED_SEEDS ?= $(if $(RARE),9000,3000)
 
 override CC := $(top)/userspace/cc $(CC)
 # -fno-tree-slp-vectorize: see Kbuild
-CFLAGS ?= -O2 -g -fno-tree-slp-vectorize
+CFLAGS ?= -O2 -g1 -fno-tree-slp-vectorize
 ifeq ($(shell uname -m),x86_64)
 CFLAGS += -msse4.2 -mstringop-strategy=libcall
 endif

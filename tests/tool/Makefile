@@ -5,7 +5,7 @@ O ?= $(abspath ../../build)
 OUT := $(O)/userspace
 PKGS := libmnl json-c blkid libgcrypt libsystemd
 override CC := ../../userspace/cc $(CC)
-CFLAGS := -O2 -g -std=gnu11 -Wall -Wextra -Werror -D_GNU_SOURCE $(shell pkg-config --cflags $(PKGS))
+CFLAGS := -O2 -g1 -std=gnu11 -Wall -Wextra -Werror -D_GNU_SOURCE $(shell pkg-config --cflags $(PKGS))
 LDLIBS := $(shell pkg-config --libs $(PKGS))
 # An object whose source has moved is still there.
 objects = $(wildcard $(patsubst $(1)/%.c,$(2)/%.o,$(wildcard $(1)/$(3).c)))

@@ -7,7 +7,7 @@ SRCS := trace.c ../shell/shell.c $(wildcard $(CORE)/raft/*.c) \
 	../../userspace/port/port_user.c ../../userspace/port/crypto_user.c
 TRACES := $(sort $(wildcard *.txt))
 override CC := ../../userspace/cc $(CC)
-CFLAGS := -std=gnu11 -O1 -g -Wall -Wextra -Werror -Wno-unused-parameter -fsanitize=address,undefined
+CFLAGS := -std=gnu11 -O1 -g1 -Wall -Wextra -Werror -Wno-unused-parameter -fsanitize=address,undefined
 
 PLANTS := $(shell ../sim/planted list trace)
 PAXOS := $(CORE)/raft/raft_paxos.c
