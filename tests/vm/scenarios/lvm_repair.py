@@ -19,8 +19,9 @@ THIN = f'{GROUP}-{POOL}--thin'
 FAILED_SAYS = (r'^device-mapper: (thin|space map|block manager|transaction manager)',
                r'I/O error.* dev (dm-|vda)', r'^raftblk.*: this copy has stopped',
                r'^raftblk.*: \w+ on /dev/\S+ failed: error', r'thin pool')
-# LVM's own unit reads the torn text at the shutdown and at the boot.
-TORN_SAYS = r'^lvm\[\d+\]: +WARNING: .* /dev/vda\b'
+# LVM's own unit reads the torn text at the shutdown and at the boot.  tend quotes LVM if it happens
+# to look between a damage and its repair.
+TORN_SAYS = r'^(lvm|raftblk)\[\d+\]: +WARNING: .* /dev/vda\b'
 
 
 def fill(node, name):
