@@ -122,6 +122,7 @@ def run(lab, version=releases.LAST.version):
     content.write(n3, 100, 100)
     if version == '0.3':
         follow_released('pool.md', 'Full metadata')
+        all_ok([n1, n3, n4], POOL)      # the repair has made n1's copy suspect
     full_thin_pool(lab, follow_released)
     all_ok([n1, n3, n4], POOL)
     reads(n1, content.about(), attach(n1, 'logs'))
