@@ -120,9 +120,10 @@ def run(lab, version=releases.LAST.version):
     expect('copies', [copies(node) for node in (n1, n3, n4)], [['logs']] * 3)
     content = Content(2048, attach(n3, 'logs'))
     content.write(n3, 100, 100)
-    if version == '0.3':
-        follow_released('pool.md', 'Full metadata')
-        all_ok([n1, n3, n4], POOL)      # the repair has made n1's copy suspect
     full_thin_pool(lab, follow_released)
     all_ok([n1, n3, n4], POOL)
+    # The repair comes last: after Debian 12's thin_repair, so small an extension gives no room.
+    if version == '0.3':
+        follow_released('pool.md', 'Full metadata')
+        all_ok([n1, n3, n4], POOL)
     reads(n1, content.about(), attach(n1, 'logs'))
