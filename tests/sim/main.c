@@ -201,13 +201,15 @@ static void counters_add(struct counters *sum, const struct counters *more)
 		((u64 *)sum)[i] += ((const u64 *)more)[i];
 }
 
-static bool optional(const char *name)
+/* Must this counter have moved, if there were enough seeds? */
+static bool is_demanded(const char *name)
 {
-	char list[] = " " SIM_COUNTERS_OPTIONAL " ";
 	char word[64];
 
 	snprintf(word, sizeof(word), " %s ", name);
-	return strstr(list, word);
+	if (strstr(" " SIM_COUNTERS_OF_SHARDS " ", word))
+		return sim.shards;
+	return !sim.shards && !strstr(" " SIM_COUNTERS_OPTIONAL " ", word);
 }
 
 /* Return the number of counters that are 0, because what never happened was not tested. */
@@ -222,13 +224,13 @@ static u32 counters_print(const struct counters *sum)
 
 		printf("%s%s %llu%s", i % 6 ? "  " : "# ", counter_name[i], (unsigned long long)v,
 		       i % 6 == 5 ? "\n" : "");
-		zero += !v && !optional(counter_name[i]);
+		zero += !v && is_demanded(counter_name[i]);
 	}
 	printf("\n");
 	for (i = 0; i < ARRAY_SIZE(counter_name); i++)
-		if (!value[i] && !optional(counter_name[i]))
+		if (!value[i] && is_demanded(counter_name[i]))
 			printf("# never happened: %s\n", counter_name[i]);
-	return zero + pairs_print(sum);
+	return zero + (pairs_print(sum) && !sim.shards);
 }
 
 /* Repeat the failed seed with a trace. */
@@ -313,13 +315,13 @@ static u32 run_workers(u64 from, u64 to, u32 workers)
 	return bad;
 }
 
-/* Are there enough seeds of all kinds that everything must have happened? */
+/* Are there enough seeds of all kinds, or of all with shards, that everything must have happened? */
 static bool is_broad(u64 seeds)
 {
 	const struct flag *f;
 
 	raftblk_for_each(f, flags)
-		if (*f->on && f->narrows)
+		if (*f->on && f->narrows && f->on != &sim.shards)
 			return false;
 	return seeds >= 2000;
 }

@@ -130,7 +130,12 @@ u32 pairs_print(const struct counters *sum);
 	X(snapshots_asked) X(snapshots_made) X(snapshots_of_two) X(images_counted) \
 	X(images_refused) X(clones_of_one) X(clones_of_two) X(clones_of_three) \
 	X(backups_full) X(backups_of_changes) X(backups_refused) X(backup_spared) X(backup_mended) \
+	X(reads_lent) X(reads_lent_for_others) X(dragging_disks) X(slow_leaders) X(records_in_rounds) \
+	X(records_with_zeros) X(applies_sliced) X(probes) \
 	X(behind) X(lost_sectors) X(seeds) X(steps) X(virtual_seconds)
+
+/* Counters that mixed seeds hardly reach.  Runs with --shards have to. */
+#define SIM_COUNTERS_OF_SHARDS	"moves_forced"
 
 /* Counters that may stay at 0 over any number of seeds.  Most need an option. */
 #define SIM_COUNTERS_OPTIONAL \
