@@ -160,6 +160,10 @@ definitions:
         name: lost-blocks
         value: 10
         doc: It has lost blocks.  Since release 0.5.
+      -
+        name: disk-slow
+        value: 11
+        doc: Its disk is far slower than the others, so it has handed leadership over.  Since release 0.5.
   -
     type: flags
     name: feature

@@ -95,6 +95,8 @@ enum raftblk_member_flag {
  * @RAFTBLK_TROUBLE_IO_WAITS: It has the device open for writing, and I/O has waited there
  *	for five seconds.
  * @RAFTBLK_TROUBLE_LOST_BLOCKS: It has lost blocks.  Since release 0.5.
+ * @RAFTBLK_TROUBLE_DISK_SLOW: Its disk is far slower than the others, so it has handed
+ *	leadership over.  Since release 0.5.
  */
 enum raftblk_trouble {
 	RAFTBLK_TROUBLE_STALLED = 1,
@@ -108,6 +110,7 @@ enum raftblk_trouble {
 	RAFTBLK_TROUBLE_CATCHUP_STALLED = 256,
 	RAFTBLK_TROUBLE_IO_WAITS = 512,
 	RAFTBLK_TROUBLE_LOST_BLOCKS = 1024,
+	RAFTBLK_TROUBLE_DISK_SLOW = 2048,
 };
 
 /**

@@ -145,7 +145,7 @@ void check_log_write(struct node *n, const struct raftblk_log_write *w, u64 sect
 		LOST("node %u: writes entries of term %llu to the log, but has %llu on disk", n->id,
 		     (unsigned long long)r->term[w->nr - 1], (unsigned long long)n->stable_term);
 	needed = min(n->ckpt_slot[0].replay_pos, n->ckpt_slot[1].replay_pos);
-	if (w->pos + sectors > needed + log->ring_sectors)
+	if (max(w->pos + sectors, w->clear_pos + w->clear_sectors) > needed + log->ring_sectors)
 		LOST("node %u: record at %llu overwrites what recovery needs (%llu)", n->id,
 		     (unsigned long long)w->pos, (unsigned long long)needed);
 }

@@ -271,6 +271,7 @@ void disk_submit(struct disk_op *op)
 	if (chance(20))
 		latency *= 8;
 	latency += op->kind == DISK_WRITE ? d->lag : op->kind == DISK_READ ? d->read_lag : 0;
+	latency += d->drag;
 	op->hangs = d->hangs == DISK_HANGS_ONCE && !d->hung;
 	d->hung = op->hangs || (d->hung && d->hangs == DISK_HANGS_ONCE);
 	list_add_tail(&op->link, &d->inflight);

@@ -568,6 +568,7 @@ void faults_start(void)
 		roles_start();
 	if (sim.set.hangs)
 		hang_start();
+	speed_start();
 }
 
 /* Everything works again from now on. */
@@ -589,6 +590,7 @@ void faults_heal(void)
 			continue;
 		n->disk.slow = 1;
 		n->disk.lag = 0;
+		n->disk.drag = 0;
 		n->disk.hangs = DISK_ANSWERS;
 		disk_unstick(&n->disk);
 		node_resume(n);

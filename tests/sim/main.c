@@ -135,6 +135,7 @@ static const struct flag {
 	{ "recall", &sim.recall, true, "members that start ask the others" },
 	{ "lse", &sim.lse, true, "blocks become unreadable" },
 	{ "clone", &sim.clone, true, "a member's machine is cloned" },
+	{ "speed", &sim.speed, true, "members adapt to their disks, and some disks are slow" },
 	{ "ambush", &sim.ambush, true, "faults hit a writer in orders that chance hardly ever gives" },
 	{ "verdict", &sim.verdict, true, "members die if the verdict allows it" },
 	{ "progress", &sim.progress, true, "one machine has to get on while faults last" },

@@ -111,7 +111,8 @@ static void log_written(struct disk_op *op)
 static void do_log_write(struct node *n, struct raftblk_log_write *w)
 {
 	u32 bytes = round_up(w->header_bytes + w->payload_bytes, n->super.log_align);
-	struct disk_op *op = io_new(n, DISK_WRITE, bytes + w->slot_bytes, log_written);
+	u32 zeros = bytes + w->slot_bytes;
+	struct disk_op *op = io_new(n, DISK_WRITE, zeros + w->clear_sectors * SECTOR, log_written);
 	u32 off = w->header_bytes, slots = bytes;
 	u32 i;
 
@@ -144,6 +145,10 @@ static void do_log_write(struct node *n, struct raftblk_log_write *w)
 	if (w->pos / n->super.ring_sectors != (w->pos + bytes / SECTOR) / n->super.ring_sectors)
 		COUNT(wraps);
 	add_ring(op, w->pos, bytes / SECTOR);
+	if (w->clear_sectors)
+		disk_add(op, n->super.ring_start + w->clear_pos % n->super.ring_sectors,
+			 w->clear_sectors, zeros);
+	op->stuck = sim.set.flush_ns;
 	disk_submit(op);
 	once_record_written(n, w);
 	faults_record_written(n);
@@ -578,6 +583,8 @@ static void do_event(struct node *n, const struct raftblk_action *a)
 
 static void node_do(struct node *n, struct raftblk_action *a)
 {
+	if (sim.set.adapts && !n->is_client)
+		speed_count(n, a);
 	switch (a->type) {
 	case RAFTBLK_ACT_SEND:
 		if (a->msg.type == RAFTBLK_MSG_GOT && a->msg.status == EIO)

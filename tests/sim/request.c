@@ -296,6 +296,10 @@ static void read_direct_done(struct disk_op *dop)
 	io_end(dop);
 	n->direct_busy--;
 	n->direct_ended += counts;
+	if (counts && sim.set.adapts) {
+		n->direct_ns = raftblk_read_mean(n->direct_ns, sim.now - op->invoked);
+		raftblk_replica_direct_reads_took(&n->rep, n->direct_ns);
+	}
 	if (op)
 		read_direct_ends(op, counts);
 	node_run(n);
@@ -312,6 +316,10 @@ static bool read_direct(struct op *op)
 	    !raftblk_gate_is_open(&n->gate, op->gate_epoch, node_now(n)) ||
 	    raftblk_replica_is_pending(&n->rep, op->req.sector, op->req.nsect))
 		return false;
+	if (n->gate.lend && op->req.nsect <= n->rep.params.lend_sectors) {
+		n->gate.lend--;
+		return false;
+	}
 	if (n->rep.applied.index < n->rep.raft.commit)
 		COUNT(reads_beside);
 	op->gate_term = n->gate.term;

@@ -44,6 +44,7 @@ static void setup_replica(struct setup *s)
 	p->backlog_bytes = ONE_OF(32, 64, 256) << 10;
 	p->apply_wait_ns = ONE_OF(0, 5, 50, 200) * MSEC;
 	p->apply_hurry_ns = ONE_OF(0, 0, 10, 1000) * MSEC;
+	p->apply_lead = 2;
 	p->apply_bytes = sim.seed % 3 ? 2U << 20 : 4096;
 	p->survey_blocks = sim.seed % 7 < 4 ? 64 : 4096;	/* chosen without the generator */
 	p->ckpt_percent = rnd_range(15, 60);
@@ -534,6 +535,7 @@ void setup_choose(struct setup *s)
 		snapshots_setup(s);
 	if (sim.backup)
 		s->run_ns /= 2;
+	speed_setup(s);
 }
 
 void setup_print(const struct setup *s)

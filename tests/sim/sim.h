@@ -229,6 +229,8 @@ struct setup {
 	bool calm;		/* nothing goes wrong, except that snapshots take long */
 	bool straggles;		/* a copy falls behind the log at once */
 	bool founds;		/* a clone takes the place of a volume */
+	bool adapts;		/* members adapt to their disks, and disks are slow for a while */
+	u64 flush_ns;		/* each record takes this much longer */
 	enum election election;
 	bool slow_votes;	/* writes of term and vote are overtaken by later ones */
 	u32 unit_sectors;	/* of members that write once */
@@ -262,6 +264,7 @@ struct sim {
 	bool snapshots;		/* every seed is a pool, and takes snapshots */
 	bool backup;		/* backups are taken all the time */
 	bool clients;		/* every seed has clients */
+	bool speed;		/* in every seed, members adapt to their disks */
 	bool progress;		/* in every seed where that is possible, progress is judged */
 	bool ambush;		/* in every seed, writers are ambushed */
 	bool recall;		/* in every seed, starting members ask for their promises */
@@ -362,6 +365,7 @@ struct disk {
 	u32 slow;		/* latency times this */
 	u64 lag;		/* each write takes this much longer */
 	u64 read_lag;		/* and each read */
+	u64 drag;		/* each request takes this much longer, see speed.c */
 	enum { DISK_ANSWERS, DISK_HANGS_ONCE, DISK_HANGS } hangs;
 	bool hung;		/* the operation that is to hang has begun */
 	struct list_head inflight;
@@ -494,6 +498,7 @@ struct node {
 	u32 nr_io;
 	struct raftblk_read_gate gate;	/* as the shell leaves it for reads */
 	bool may_cache;			/* and for writes */
+	u64 direct_ns;			/* the mean time of the reads past the replica */
 	u32 direct_busy;		/* reads past the replica that are in flight */
 	u64 direct_ended;		/* and those that have ended */
 
@@ -740,6 +745,13 @@ void once_check(struct node *n);
 void once_stream(const struct node *n, u64 *sector, u32 *nsect);
 void once_delay_read(struct disk_op *op);
 
+/* ---- speed.c: what members conclude from the times of their disks ---- */
+
+void speed_setup(struct setup *s);
+void speed_start(void);
+/* Count what @n does because of them. */
+void speed_count(const struct node *n, const struct raftblk_action *a);
+
 /* ---- adopt.c: disks that have data when they become members ---- */
 
 void adopt_start(void);
@@ -786,6 +798,8 @@ void user_hears_device(struct node *n);
 /* @via: the node that has got the request, or is fenced */
 void user_fenced(struct node *via);
 void user_looks_in(struct node *n);
+/* Fill the queue of the program on this machine. */
+void user_burst(struct node *n);
 
 /* ---- request.c: reads and writes ---- */
 

@@ -389,6 +389,16 @@ static void work(struct node *n)
 		user_open(n);
 }
 
+void user_burst(struct node *n)
+{
+	if (!node_is_at_work(n) || !node_is_at_work(front_of(n)) || n->fenced ||
+	    sim.now < sim.rest_until)
+		return;
+	for (u32 i = n->nr_ops; i < sim.set.depth; i++)
+		some_request(n, n->opens);
+	node_run(n);
+}
+
 /* Most programs close the volume of a pool when they rest, so that it can go quiet. */
 static void rest(struct node *n)
 {

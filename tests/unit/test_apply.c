@@ -30,7 +30,7 @@ TEST(batch_choose, "batch: what is left to write has the same result, and is in 
 	for (run = 0; run < 20000; run++) {
 		struct rng rng = rng_seed(run);
 		u32 most = 1 + rng_below(&rng, 8);
-		bool overlap;
+		bool overlap, thin = run % 2;
 
 		nr = rng_below(&rng, ITEMS + 1);
 		for (i = 0; i < nr; i++) {
@@ -39,10 +39,10 @@ TEST(batch_choose, "batch: what is left to write has the same result, and is in 
 			item[i].nr = i;
 		}
 		items_write(item, nr, want);
-		left = raftblk_batch_choose(item, nr, &overlap);
+		left = raftblk_batch_choose(item, nr, thin, &overlap);
 		items_write(item, left, got);
 		CHECK(!memcmp(want, got, sizeof(want)));
-		for (i = 1; i < left; i++)
+		for (i = 1; i < left && !(thin && overlap); i++)
 			CHECK(overlap ? item[i - 1].nr < item[i].nr :
 			      item[i - 1].sector + item[i - 1].nsect <= item[i].sector);
 		spared += nr - left;
@@ -58,8 +58,21 @@ TEST(batch_same, "batch: of writes to the same blocks only the newest is left")
 	};
 	bool overlap;
 
-	CHECK(raftblk_batch_choose(item, ARRAY_SIZE(item), &overlap) == 2);
+	CHECK(raftblk_batch_choose(item, ARRAY_SIZE(item), false, &overlap) == 2);
 	CHECK(!overlap && item[0].nr == 4 && item[1].nr == 6);
+}
+
+TEST(batch_thin, "batch: on a thin volume, one overlap leaves the other writes beside their neighbours")
+{
+	struct raftblk_batch_item item[] = {
+		{ 8, 8, 0 }, { 104, 8, 1 }, { 16, 8, 2 }, { 100, 8, 3 }, { 0, 8, 4 },
+	};
+	const u32 want[] = { 4, 0, 2, 1, 3 };
+	bool overlap;
+
+	CHECK(raftblk_batch_choose(item, ARRAY_SIZE(item), true, &overlap) == 5 && overlap);
+	for (u32 i = 0; i < ARRAY_SIZE(want); i++)
+		CHECK(item[i].nr == want[i]);
 }
 
 /* ---- with a replica ---- */
@@ -262,7 +275,7 @@ static u32 largest_group(u32 step)
 			ap->begun++;
 		most = max(most, ap->begun - before);
 	}
-	check(ap->begun >= 80 && ap->begun <= 80 + 16);
+	check(ap->begun >= 64 + 64 / 32 && ap->begun <= 64 + 64 / 32 + 16);
 	return most;
 }
 

@@ -655,24 +655,25 @@ REPLICA_TEST(appends_lost, "payloads that were read ahead make way for an earlie
 		ended(req[i], 0);
 }
 
-REPLICA_TEST(busy_ckpt, "on a thin volume, a flush follows each write soon, even if writes never pause")
+REPLICA_TEST(probe_flush, "on a thin volume, a flush follows each write soon, even if writes never pause")
 {
 	u64 first;
 
 	world_make(1, 1);
 	W1->params.idle_ckpt_ns = W_TIME_MAX;	/* as if there was no pause */
-	W1->params.busy_ckpt_ns = 1000 * MS;
+	W1->params.probe_ns = 1000 * MS;
 	world_start(W1);
 	lead_and_open(W1);
 	W1->hold = BIT_ACT(FLUSH);
 	write_ok(W1, 0, 8, 1);
 	first = W1->rep.raft.commit;
 	pass(1300);
-	check(W1->rep.applied.index >= first && !raftblk_replica_ckpt_covers(&W1->rep, 0));
+	check(W1->rep.applied.index >= first && !raftblk_replica_flush_covers(&W1->rep, 0));
 	W1->hold = 0;
 	world_complete(W1, world_held(W1, RAFTBLK_ACT_FLUSH, 0));
 	pass(1300);
-	check(W1->rep.ckpt.applied.index >= first && raftblk_replica_ckpt_covers(&W1->rep, 0));
+	check(raftblk_replica_flush_covers(&W1->rep, 0));
+	check(W1->rep.ckpt.applied.index < first && !W1->count[RAFTBLK_ACT_VMAP_WRITE]);
 }
 
 REPLICA_TEST(config_saved, "a change of the members is in the checkpoint soon, even if writes never pause")

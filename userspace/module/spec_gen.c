@@ -50,11 +50,12 @@ static const char *const spec_trouble_names[] = {
 	[8] = "catchup-stalled",
 	[9] = "io-waits",
 	[10] = "lost-blocks",
+	[11] = "disk-slow",
 };
 
 const struct spec_enum spec_trouble = {
 	.names = spec_trouble_names,
-	.nr = 11,
+	.nr = 12,
 };
 
 static const char *const spec_feature_names[] = {

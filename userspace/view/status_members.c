@@ -37,6 +37,8 @@ static const char *member_state(struct nl_volume *vol, struct nl_member *m)
 		return "removed";
 	if (m->self && observe_own(vol) == RAFTBLK_COPY_SUPERSEDED)
 		return "runs elsewhere";
+	if (m->self && troubles & RAFTBLK_TROUBLE_DISK_SLOW)
+		return "this machine, disk too slow to lead";
 	if (m->self)
 		return vol->has.catchup ? "this machine, catching up" : "this machine";
 	if (health_other_version(m))
@@ -47,6 +49,8 @@ static const char *member_state(struct nl_volume *vol, struct nl_member *m)
 		return "disk does not answer";
 	if (troubles & (RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_DEAF))
 		return "stores nothing";
+	if (troubles & RAFTBLK_TROUBLE_DISK_SLOW)
+		return "disk too slow to lead";
 	if (m->connected_control && m->connected_data)
 		return m->incomplete ? "catching up" : "connected";
 	return "not connected here";

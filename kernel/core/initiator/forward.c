@@ -300,7 +300,7 @@ static bool get_poll(struct raftblk_initiator *ini, const struct raftblk_route *
 		slot = near;
 	msg_begin(ini, route, m, RAFTBLK_MSG_GET, slot);
 	m->ctx = req->round;
-	m->get = (struct raftblk_msg_get){ req->sector, ini->owner.token, req->nsect };
+	m->get = (struct raftblk_msg_get){ req->sector, ini->owner.token, req->nsect, 0 };
 	return true;
 }
 

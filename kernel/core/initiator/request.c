@@ -142,6 +142,7 @@ void raftblk_ini_submit(struct raftblk_initiator *ini, u64 now, struct raftblk_r
 	req->begun_at = now;
 	req->ask_at = 0;
 	req->asks = 0;
+	req->borrower = 0;
 	req->deadline = raftblk_req_deadline(ini, req);
 	req->tries = 0;
 	req->nr_segments = 0;

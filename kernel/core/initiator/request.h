@@ -12,6 +12,7 @@ enum raftblk_req_state {
 	RAFTBLK_REQ_WAITING,	/* write: has no number; read: may not begin yet */
 	RAFTBLK_REQ_PROPOSED,	/* write: has a number, and is in a log or on its way */
 	RAFTBLK_REQ_READING,	/* read: was handed to the worker */
+	RAFTBLK_REQ_LENT,	/* read: a follower does it; it stays among those that wait */
 	RAFTBLK_REQ_RECHECK,	/* read: has the data; leadership must be confirmed again */
 	RAFTBLK_REQ_BROKEN,	/* read: failed, waits for data from another member */
 	RAFTBLK_REQ_ENDED,
@@ -50,7 +51,9 @@ struct raftblk_segment {
  * @term: read: the present term if this member leads, else 0
  * @round: write: its number in the stream.  Read: number of the question that must be answered
  *	first: does this member still lead (raft_read_begin())?  Or, if another member leads: what
- *	is the leader's commit index, or what is the data?
+ *	is the leader's commit index, or what is the data?  Lent read: ctx of its GET, once sent
+ * @borrower: read: 0, or the follower to which it was lent
+ * @sent_at: read: when it went to the disk, or was lent
  * @mark: write: the running mark of the stream after it
  * @stamp: write that has a number: the stamp of its entry
  * @ask_at, @asks: read at the leader: when to ask for it again, and how often that was done
@@ -92,6 +95,8 @@ struct raftblk_req {
 	u64 begun_at;
 	u64 ask_at;
 	u32 asks;
+	u32 borrower;
+	u64 sent_at;
 	u64 deadline;		/* 0: none */
 	u64 chunk;
 	u32 tries;

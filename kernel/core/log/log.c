@@ -306,8 +306,9 @@ struct raftblk_log_write *raftblk_log_next_write(struct raftblk_log *log)
 	const struct raftblk_log_write *before = newest_write(log);
 	struct raftblk_log_write *w;
 
+	/* Zeros that are in flight could overwrite the next record. */
 	if (log->staged == log->last || log->nr_writes == RAFTBLK_LOG_WRITES ||
-	    (before && !before->encoded))
+	    (before && (!before->encoded || before->clear_sectors)))
 		return NULL;
 	w = write_of(log, log->next_write_id);
 	*w = (struct raftblk_log_write){
@@ -322,6 +323,22 @@ struct raftblk_log_write *raftblk_log_next_write(struct raftblk_log *log)
 	log->next_write_id++;
 	log->nr_writes++;
 	return w;
+}
+
+u64 raftblk_log_clear_ahead(struct raftblk_log *log, struct raftblk_log_write *w, u32 chunk,
+			    u32 step)
+{
+	u64 tail = raftblk_log_sector(log, log->tail_pos), lap = log->tail_pos - tail;
+	u64 from = lap + div64_u64(tail + chunk - 1, chunk) * chunk;
+	u64 end = lap + min(log->ring_sectors, (div64_u64(tail, step) + 1) * step);
+
+	if (from + chunk > end || end - floor_pos(log) > log->ring_sectors)
+		return 0;
+	while (log->first <= log->ckpt_index && end - log->head_pos > log->ring_sectors)
+		drop_oldest(log);
+	w->clear_pos = from;
+	w->clear_sectors = end - from;
+	return end;
 }
 
 static void encode_hashes(struct raftblk_log *log, const struct raftblk_log_write *w,

@@ -36,6 +36,8 @@
  * @payload_bytes: length of the payloads that follow the header
  * @slot_bytes: length of the others, which go to slots; see raftblk_entry_pieces()
  * @pad_bytes: number of zeros to write after the payloads, up to the alignment
+ * @clear_pos, @clear_sectors: free space ahead of the record that is to be written with zeros.  It
+ *	does not wrap, and need not be durable
  * @encoded: raftblk_log_encode() was called
  * @done: this write has completed, but an earlier one has not
  */
@@ -50,6 +52,8 @@ struct raftblk_log_write {
 	u32 payload_bytes;
 	u32 slot_bytes;
 	u32 pad_bytes;
+	u64 clear_pos;
+	u32 clear_sectors;
 	bool encoded;
 	bool done;
 };
@@ -122,6 +126,13 @@ static inline void raftblk_log_set_hashes(struct raftblk_log *log, bool on)
 {
 	log->hashes = on;
 }
+
+/*
+ * Let @w, the newest record, write zeros to the free chunks ahead of it, up to the next multiple of
+ * @step sectors in the ring.  Return the position at which the zeros end, or 0 if there are none.
+ */
+u64 raftblk_log_clear_ahead(struct raftblk_log *log, struct raftblk_log_write *w, u32 chunk,
+			    u32 step);
 
 /* The sector of the ring at position @pos. */
 static inline u64 raftblk_log_sector(const struct raftblk_log *log, u64 pos)

@@ -272,6 +272,9 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		       BITS(ack.wake, flags, RAFTBLK_MSG_F_WAKE),
 		       BITS(ack.zero_shift[0], chunk, 0xff),
 		       BITS(ack.zero_shift[1], chunk, 0xff00),
+		       BITS(ack.slow, chunk, 0x10000),
+		       BITS(ack.spare, chunk, 0x20000),
+		       BITS(ack.serves, chunk, 0x40000),
 		       BITS(ack.caller, chunk, 0xffffffff00000000ULL)),
 	},
 	[RAFTBLK_MSG_APPEND] = {
@@ -406,6 +409,7 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		FIELDS(CTX,
 		       WORD(get.sector, chunk),
 		       INDEX(get.token, index),
+		       INDEX(get.commit, commit),
 		       UP_TO(get.nsect, status, RAFTBLK_MSG_MAX_BYTES / 512)),
 	},
 	[RAFTBLK_MSG_GOT] = {

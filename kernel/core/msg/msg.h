@@ -191,6 +191,9 @@ struct raftblk_msg_append {
  * @holding: HEARTBEAT_RESP: the sender has the device open for writing
  * @wake: HEARTBEAT_RESP: the group has to stop being quiet
  * @zero_shift: HEARTBEAT_RESP: how fast the sender discards and zeroes, see struct raftblk_zeroes
+ * @slow, @spare: HEARTBEAT_RESP: the sender's disk is too slow to lead; it could do twice as much
+ * @serves: HEARTBEAT_RESP: the sender would read for the leader.  Release 0.4 sets and reads none
+ *	of these three
  */
 struct raftblk_msg_ack {
 	u64 commit;
@@ -206,6 +209,9 @@ struct raftblk_msg_ack {
 	bool reject;
 	bool holding;
 	bool wake;
+	bool slow;
+	bool spare;
+	bool serves;
 	u8 zero_shift[RAFTBLK_ZERO_KINDS];
 };
 
@@ -359,11 +365,13 @@ struct raftblk_msg_submit {
 /**
  * struct raftblk_msg_get - GET; a GOT repeats @sector
  * @token: the sender's right to write, or 0 if it only reads
+ * @commit: 0, or the leader lends this read, and has this commit index
  */
 struct raftblk_msg_get {
 	u64 sector;
 	u64 token;
 	u32 nsect;
+	u64 commit;
 };
 
 /**

@@ -423,6 +423,7 @@ void raft_receive_heartbeat_resp(struct raft *r, u64 now, const struct raftblk_m
 	if (m->ack.round <= r->lead.read_round)
 		p->read_acked = max(p->read_acked, m->ack.round);
 	p->holding = m->ack.holding;
+	p->disk_slow = m->ack.slow;
 	raft_askers_told(r, now, m->ack.askers);
 	if (m->ack.incomplete)
 		raft_commit_known(r, m->ack.commit);

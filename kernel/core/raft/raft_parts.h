@@ -132,6 +132,7 @@ struct raft_vote {
  * @progress_at: leader: when @match last changed or, if later, when the first of the appends in
  *	flight was sent.  If that is long ago, the appends in flight are lost
  * @holding: its last answer to a heartbeat said that it has the device open for writing
+ * @disk_slow: that answer said that it does not want to lead, because its disk is slow
  * @disk_stuck: its last answer said that its disk does not answer
  * @leaves_until: leader: the peer was allowed to go down.  Do not count on it before this time,
  *	unless it connects again
@@ -160,6 +161,7 @@ struct raft_peer {
 	u64 progress_at;
 	u64 lag_since;
 	bool holding;
+	bool disk_slow;
 	bool disk_stuck;
 	u64 leaves_until;
 	bool incomplete;

@@ -49,10 +49,21 @@ bool raftblk_ckpt_is_wanted(const struct raftblk_replica *rep)
 	       (rep->raft.role == RAFT_LEADER && !rep->raft.lead.term_start);
 }
 
-static bool ckpt_is_due(struct raftblk_replica *rep)
+/*
+ * Has nothing been applied for a while?  A device that is probed gets its flushes anyway, so there
+ * the end of a batch does not count while the next one is under way.
+ */
+static bool is_idle(struct raftblk_replica *rep)
 {
 	u64 moved_at = max(rep->apply.ended_at, rep->lost.moved_at);
 
+	if (rep->params.probe_ns && rep->apply.nr_batch && !(rep->wishes & RAFTBLK_WISH_NEWS))
+		return false;
+	return raftblk_due(rep, moved_at + rep->params.idle_ckpt_ns);
+}
+
+static bool ckpt_is_due(struct raftblk_replica *rep)
+{
 	if (raftblk_catchup_drains(rep))
 		return false;
 	if (rep->save.urgent || (rep->ckpt.proof.index && !rep->raft.proof.index))
@@ -68,18 +79,34 @@ static bool ckpt_is_due(struct raftblk_replica *rep)
 	if (rep->applied.index == rep->ckpt.applied.index && !(rep->wishes & RAFTBLK_WISH_NEWS))
 		return raftblk_ckpt_is_wanted(rep) &&
 		       raftblk_log_replay_pos(&rep->log, rep->applied.index) > rep->log.ckpt_pos;
-	return raftblk_ckpt_is_wanted(rep) ||
-	       raftblk_due(rep, moved_at + rep->params.idle_ckpt_ns) ||
-	       (rep->params.busy_ckpt_ns &&
-		raftblk_due(rep, rep->save.begun_at + rep->params.busy_ckpt_ns)) ||
+	return raftblk_ckpt_is_wanted(rep) || is_idle(rep) ||
 	       raftblk_log_usage(&rep->log) >= rep->params.ckpt_percent;
 }
 
-bool raftblk_replica_ckpt_covers(const struct raftblk_replica *rep, u64 sector)
+static u64 flushed_index(const struct raftblk_replica *rep)
+{
+	return max(rep->ckpt.applied.index, rep->save.probed);
+}
+
+bool raftblk_replica_flush_covers(const struct raftblk_replica *rep, u64 sector)
 {
 	const struct raftblk_vmap *v = rep->vmap;
 
-	return v->version[div64_u64(sector, v->extent_sectors)] <= rep->ckpt.applied.index;
+	return v->version[div64_u64(sector, v->extent_sectors)] <= flushed_index(rep);
+}
+
+/* A flush alone shows whether the device has kept its writes.  A checkpoint would write the maps. */
+static bool probe_next(struct raftblk_replica *rep, struct raftblk_action *a)
+{
+	if (!rep->params.probe_ns || rep->applied.index <= flushed_index(rep) ||
+	    raftblk_catchup_drains(rep) ||
+	    !raftblk_due(rep, rep->save.begun_at + rep->params.probe_ns))
+		return false;
+	rep->save.begun_at = rep->now;
+	rep->save.probing = rep->applied.index;
+	rep->save.state = RAFTBLK_CKPT_PROBING;
+	a->type = RAFTBLK_ACT_FLUSH;
+	return true;
 }
 
 /* The last blocks were scrubbed at checkpoint @generation.  If both have work, they take turns. */
@@ -194,8 +221,10 @@ bool raftblk_replica_ckpt_next(struct raftblk_replica *rep, struct raftblk_actio
 		rep->ini.busy = true;	/* a catch-up may wait for this */
 		return false;
 	case RAFTBLK_CKPT_IDLE:
-		if (raftblk_scrub_has_disk(rep) || !ckpt_is_due(rep))
+		if (raftblk_scrub_has_disk(rep))
 			return false;
+		if (!ckpt_is_due(rep))
+			return probe_next(rep, a);
 		raftblk_ckpt_begin(rep);
 		fallthrough;
 	case RAFTBLK_CKPT_MAPPING:
@@ -215,10 +244,14 @@ bool raftblk_replica_ckpt_next(struct raftblk_replica *rep, struct raftblk_actio
 void raftblk_replica_flushed(struct raftblk_replica *rep, u64 now, int status)
 {
 	raftblk_disk_ended(rep, now, RAFTBLK_ACT_FLUSH);
-	if (status)
+	if (status) {
 		raftblk_replica_fault(rep, status);
-	else if (rep->save.state == RAFTBLK_CKPT_FLUSHING)
+	} else if (rep->save.state == RAFTBLK_CKPT_FLUSHING) {
 		rep->save.state = RAFTBLK_CKPT_WANT_WRITE;
+	} else if (rep->save.state == RAFTBLK_CKPT_PROBING) {
+		rep->save.probed = rep->save.probing;
+		rep->save.state = RAFTBLK_CKPT_IDLE;
+	}
 }
 
 void raftblk_replica_ckpt_written(struct raftblk_replica *rep, u64 now, int status)

@@ -28,7 +28,8 @@ struct raftblk_idle {
  * @slots: how many of the two checkpoint slots on disk have @ckpt already
  * @urgent: nothing else may be written or sent before the next checkpoint is durable, because this
  *	member has just started, or has heard from others that it has lost entries
- * @begun_at: when the last checkpoint began
+ * @begun_at: when the last checkpoint began, or the last flush without one
+ * @probing, @probed: the last entry that such a flush covers, and the same for one that has ended
  * @map_next: the next block of the version map to check for changes that have to be written
  * @map_writing: number of map blocks that are being written
  */
@@ -36,6 +37,7 @@ struct raftblk_save {
 	struct raftblk_ckpt ckpt;
 	enum {
 		RAFTBLK_CKPT_IDLE,
+		RAFTBLK_CKPT_PROBING,	/* a flush without a checkpoint */
 		RAFTBLK_CKPT_MAPPING,
 		RAFTBLK_CKPT_FLUSHING,
 		RAFTBLK_CKPT_WANT_WRITE,
@@ -45,6 +47,8 @@ struct raftblk_save {
 	u32 slots;
 	bool urgent;
 	u64 begun_at;
+	u64 probing;
+	u64 probed;
 	u32 map_next;
 	u32 map_writing;
 };

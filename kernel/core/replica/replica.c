@@ -117,6 +117,20 @@ static u64 work_left(const struct raftblk_replica *rep)
 	return rep->applied.index >= rep->raft.commit;
 }
 
+/* An answer to a heartbeat also has news for the parts of the replica. */
+static void heartbeat_answered(struct raftblk_replica *rep, const struct raftblk_msg *m)
+{
+	int slot = raftblk_config_find(&rep->raft.config, m->from);
+
+	raftblk_zeroes_told(rep, m);
+	if (slot >= 0) {
+		rep->owed[slot].spare = m->ack.spare;
+		raftblk_lend_told(rep, slot, m);
+	}
+	if (m->ack.caller)
+		raftblk_caller_told(rep, m);
+}
+
 static void receive_consensus(struct raftblk_replica *rep, u64 now, const struct raftblk_msg *m)
 {
 	raft_set_work_left(&rep->raft, work_left(rep), rep->zeroes.shift);
@@ -130,11 +144,8 @@ static void receive_consensus(struct raftblk_replica *rep, u64 now, const struct
 	raftblk_replica_track(rep);
 	if (m->type == RAFTBLK_MSG_HEARTBEAT)
 		raftblk_replica_owner_told(rep, m->heartbeat.owner_node, m->heartbeat.owner_token);
-	if (m->type != RAFTBLK_MSG_HEARTBEAT_RESP)
-		return;
-	raftblk_zeroes_told(rep, m);
-	if (m->ack.caller)
-		raftblk_caller_told(rep, m);
+	if (m->type == RAFTBLK_MSG_HEARTBEAT_RESP)
+		heartbeat_answered(rep, m);
 }
 
 #define RECEIVER_ROW(type, function) \
@@ -214,6 +225,7 @@ void raftblk_replica_log_written(struct raftblk_replica *rep, u64 now, u64 id, i
 		raftblk_replica_fault(rep, status);
 	if (raftblk_replica_halted(rep))
 		return;
+	raftblk_timing_record_ended(rep, id);
 	if (raftblk_log_written(&rep->log, id))
 		raft_log_durable(&rep->raft, now);
 	raftblk_replica_track(rep);
@@ -228,6 +240,7 @@ static bool is_busy(const struct raftblk_replica *rep)
 
 	return r->incomplete || r->proof.index || raftblk_disk_hangs(rep) || r->follow.behind ||
 	       !r->recall.sure || rep->lost.list.nr || rep->serve.end || rep->served.nr ||
+	       raftblk_disk_is_slow(rep) ||
 	       rep->verify.state != RAFTBLK_VERIFY_OFF || raftblk_repair_is_active(rep) ||
 	       !list_empty(&rep->change.waiting) || !list_empty(&rep->ini.owner.opens) ||
 	       (!rep->super.shard && !list_empty(&rep->ini.read.waiting));
@@ -273,6 +286,7 @@ static void replica_settle(struct raftblk_replica *rep)
 	}
 	if (rep->ini.owner.token || rep->queue.nr)
 		raftblk_admit_step(rep);
+	raftblk_slow_step(rep);
 	raftblk_repair_step(rep);
 	raftblk_replica_reads_step(rep);
 	if (raftblk_replica_forwards(rep))
@@ -320,6 +334,7 @@ static bool log_write_next(struct raftblk_replica *rep, struct raftblk_action *a
 	w = raftblk_log_next_write(&rep->log);
 	if (!w)
 		return false;
+	raftblk_timing_record_begins(rep, w);
 	a->type = RAFTBLK_ACT_LOG_WRITE;
 	a->write = w;
 	return true;
@@ -348,6 +363,8 @@ static bool users_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_ms
 		return true;
 	if (rep->served.nr && raftblk_got_poll(rep, ready, m))
 		return true;
+	if (rep->lend.unsent && raftblk_lend_poll(rep, ready, m))
+		return true;
 	if (rep->viewers.owed && raftblk_view_poll(rep, m))
 		return true;
 	return rep->ini.forward.wish_at && raftblk_local_poll(rep, ready, m);
@@ -363,6 +380,8 @@ static bool owed_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg
 		if (m->type != RAFTBLK_MSG_HEARTBEAT_RESP)
 			return true;
 		raftblk_zeroes_tell(rep, m);
+		raftblk_slow_tell(rep, m);
+		raftblk_lend_tell(rep, m);
 		if (rep->now < rep->senders.until)
 			m->ack.caller = raftblk_caller(rep, ready);
 		return true;

@@ -38,13 +38,21 @@ struct raftblk_replica;
  * @apply_hurry_ns: for this long, entries are applied at once when memory was short, or a member
  *	has asked for a list of chunks to catch up
  * @apply_bytes: no further entry is written to the data area while this many bytes are under way
+ * @apply_lead: a batch is written faster than the next one gathers, by one part in 2 ** @apply_lead
+ * @thin_sectors: 0, or log and data area are on one thin volume, whose chunks have this size
+ * @slice_bytes: there, apply writes so much at a time while its new chunks delay the log
+ * @clear_sectors: there, the log gets new chunks in steps of this size
+ * @round_ns: writes go in rounds if each record waits for a flush that takes at least this long;
+ *	0: the disk has FUA, or needs no flush
+ * @slow_ns: a leader hands over if its disk alone has held writes up for this long; 0: never
+ * @lend_sectors: a leader may lend reads of up to this size to followers
  * @ckpt_percent: begin a checkpoint when this percentage of the log holds entries after the last
  *	checkpoint, because their space cannot be reused yet
  * @idle_ckpt_ns: also begin a checkpoint this long after the last apply.  Then a restart has little
  *	to apply again.  The checkpoint also says how much of the log is durable.  So recovery can
  *	tell a record that was damaged later from one that a crash has torn
- * @busy_ckpt_ns: while entries are being applied, checkpoints begin at most this far apart; 0: no
- *	limit.  This is for a device whose loss of data shows only at a flush
+ * @probe_ns: while entries are being applied, flushes begin at most this far apart; 0: no limit.
+ *	This is for a device whose loss of data shows only at a flush
  * @io_timeout_ns: how long requests wait for a majority; 0: forever
  * @look_ns: how long reads wait for a majority while nobody here has the device open for writing;
  *	0: as long as other requests
@@ -70,10 +78,17 @@ struct raftblk_replica_params {
 	u64 apply_wait_ns;
 	u64 apply_hurry_ns;
 	u32 apply_bytes;
+	u32 apply_lead;
+	u32 thin_sectors;
+	u32 slice_bytes;
+	u32 clear_sectors;
+	u64 round_ns;
+	u64 slow_ns;
+	u32 lend_sectors;
 	bool slow_zeroes;
 	u32 ckpt_percent;
 	u64 idle_ckpt_ns;
-	u64 busy_ckpt_ns;
+	u64 probe_ns;
 	u64 io_timeout_ns;
 	u64 look_ns;
 	u64 rate_min;
@@ -96,6 +111,11 @@ struct raftblk_replica_params {
 	.apply_wait_ns = 200 * RAFTBLK_NSEC_PER_MSEC, \
 	.apply_hurry_ns = RAFTBLK_NSEC_PER_SEC, \
 	.apply_bytes = 2U << 20, \
+	.apply_lead = 5, \
+	.slice_bytes = 128U << 10, \
+	.clear_sectors = (1U << 20) / 512, \
+	.slow_ns = 2 * RAFTBLK_NSEC_PER_SEC, \
+	.lend_sectors = (128U << 10) / 512, \
 	.ckpt_percent = 40, \
 	.idle_ckpt_ns = 500 * RAFTBLK_NSEC_PER_MSEC, \
 	.io_timeout_ns = 0, \
@@ -120,6 +140,7 @@ struct raftblk_replica_params {
  *	because an owner that was replaced must not see the next one's data
  * @clean: the data area has exactly what is committed, except in the ranges that are pending.  And
  *	nothing runs here that has to know of each read, such as a repair
+ * @lend: so many small reads had better go to the replica, because it would lend them
  *
  * The worker gets the gate from raftblk_replica_gate(), and publishes a copy for readers.  A read
  * that begins while the gate is open, and is not pending, sees every write that completed earlier.
@@ -132,6 +153,7 @@ struct raftblk_read_gate {
 	u64 until;
 	u64 epoch;
 	bool clean;
+	u32 lend;
 };
 
 /* May a read go straight to the data area?  @now must be taken after the request arrived. */
@@ -197,6 +219,7 @@ struct raftblk_replica {
 	struct raftblk_keyring keyring;		/* common/feature.c, admin/keys.c */
 	struct raftblk_quiet quiet;		/* common/quiet.c */
 	struct raftblk_disk disk;		/* common/disk.c */
+	struct raftblk_timing timing;		/* common/timing.c */
 	struct raftblk_owed owed[RAFTBLK_MAX_MEMBERS];
 
 	struct raftblk_snapshot applied;	/* apply/apply.c */
@@ -220,6 +243,9 @@ struct raftblk_replica {
 	struct raftblk_leases leases;		/* io/lease.c */
 	struct raftblk_senders senders;		/* io/senders.c, admit.c, detour.c, inherit.c */
 	struct raftblk_queue queue;		/* io/admit.c */
+	struct raftblk_round round;		/* io/rounds.c */
+	struct raftblk_slow slow;		/* io/slow.c */
+	struct raftblk_lending lend;		/* io/lend.c */
 	struct raftblk_reads_served served;	/* io/remote.c */
 	struct raftblk_repairs repair;		/* io/repair.c */
 	struct raftblk_retry retry;		/* io/retry.c */
@@ -244,6 +270,21 @@ struct raftblk_replica {
 };
 
 #define raftblk_replica_of(i)	container_of(i, struct raftblk_replica, ini)
+
+/* Has this member given up leadership because of its disk, and not kept up for long since? */
+static inline bool raftblk_disk_is_slow(const struct raftblk_replica *rep)
+{
+	return rep->now < rep->slow.until;
+}
+
+/* On a thin volume: how far is @sector of the lower device from the start of its chunk? */
+static inline u32 raftblk_into_chunk(const struct raftblk_replica *rep, u64 sector)
+{
+	u64 into;
+
+	div64_u64_rem(sector, rep->params.thin_sectors, &into);
+	return into;
+}
 
 /**
  * raftblk_replica_init() - start a member from what is on its disk
@@ -355,8 +396,17 @@ void raftblk_replica_read_done(struct raftblk_replica *rep, u64 now,
  * Call this regularly, because the replica uses it to check whether the disk answers.
  */
 void raftblk_replica_direct_reads(struct raftblk_replica *rep, u64 now, u32 busy, u64 ended);
+/* Some of them have ended.  Those of up to params.lend_sectors have taken a mean of @ns lately. */
+void raftblk_replica_direct_reads_took(struct raftblk_replica *rep, u64 ns);
+
+/* The mean time of reads, after one more that took @ns. */
+static inline u64 raftblk_read_mean(u64 mean, u64 ns)
+{
+	return mean - mean / 4 + ns / 4;
+}
+
 /*
- * Such a read may never have reached the disk, because its task gets no processor.  Return when the
+ * A direct read may never have reached the disk, because its task gets no processor.  Return when the
  * caller should test the disk with a read of its own, or RAFTBLK_NEVER.  One test runs at a time.
  */
 u64 raftblk_replica_test_read_due(const struct raftblk_replica *rep);
@@ -502,8 +552,8 @@ const struct raftblk_offer *raftblk_feature_offer(const struct raftblk_replica *
 /* The disk can no longer be relied on, although no operation need have failed. */
 void raftblk_replica_disk_fails(struct raftblk_replica *rep, u64 now, int err);
 
-/* Does the last checkpoint cover all that was applied to the extent of @sector? */
-bool raftblk_replica_ckpt_covers(const struct raftblk_replica *rep, u64 sector);
+/* Has a flush covered all that was applied to the extent of @sector? */
+bool raftblk_replica_flush_covers(const struct raftblk_replica *rep, u64 sector);
 
 /* An operation that needs several I/Os has made progress, but has not ended yet. */
 void raftblk_replica_disk_moves(struct raftblk_replica *rep, u64 now);

@@ -33,6 +33,9 @@ static void prepare(struct raftblk_replica *rep, const struct raftblk_super *sup
 	memset(rep, 0, sizeof(*rep));
 	rep->super = *super;
 	rep->params = *params;
+	/* A witness applies nothing, and no zeros may take the place of its old entries. */
+	if (raftblk_replica_is_witness(rep))
+		rep->params.thin_sectors = 0;
 	rep->ops = *ops;
 	raftblk_replica_wake(rep, now);
 	raftblk_ini_init(&rep->ini, super, &rep->raft.config, &ini_params, ops, life);

@@ -52,6 +52,8 @@ struct raftblk_published_gate {
  * @late_reads: direct reads of a shard that are still in flight, although nobody waits for them
  * @direct_begun: number of direct reads that are in flight or have succeeded
  * @direct_reads, @direct_read_bytes: number and size of direct reads that have succeeded
+ * @direct_ns: how long the small ones among them have taken lately.  An update may get lost
+ * @lend_room: so many small reads are to go to the worker, which would lend them
  * @direct_sector: where the last direct read began, on the lower device
  * @testing: a test read is in flight; only the worker uses this
  * @readers: keeps the lower device open for direct reads; @unread is completed after the last one
@@ -100,6 +102,8 @@ struct raftblk_copy {
 	atomic64_t direct_reads;
 	atomic64_t direct_read_bytes;
 	atomic64_t direct_sector;
+	u32 direct_ns;
+	atomic_t lend_room;
 
 	struct raftblk_replica replica ____cacheline_aligned_in_smp;
 	char paths[];

@@ -68,6 +68,7 @@ void *raftblk_group_alloc(const struct raftblk_group_ops *ops, size_t bytes, u32
 	init_completion(&grp->gone);
 	init_completion(&grp->worker_ended);
 	init_llist_head(&grp->submitted);
+	init_llist_head(&grp->reads);
 	init_llist_head(&grp->ended);
 	INIT_LIST_HEAD(&grp->inbox);
 	spin_lock_init(&grp->inbox_lock);

@@ -107,6 +107,7 @@ struct raftblk_group_ops {
  * @write_time: how long writes took
  * @worker_ended: completed when the worker ends
  * @submitted: list of struct raftblk_blk_req, filled by those who submit bios
+ * @reads: the same for reads.  They have their own list, so that they hurry no write that gathers
  * @gathered: how many requests have come to @submitted since the worker last took them.  A request
  *	that must not wait counts as many, see GATHER_DUE in dev/bio.c
  * @gather: limit for @gathered, set by the worker; above it, the worker is woken
@@ -145,6 +146,7 @@ struct raftblk_group {
 	struct task_struct *worker;
 	struct completion worker_ended;
 	struct llist_head submitted;
+	struct llist_head reads;
 	atomic_t gathered;
 	u32 gather;
 	struct llist_head ended;

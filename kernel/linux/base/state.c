@@ -46,6 +46,8 @@ void raftblk_publish_gate(struct raftblk_group *grp)
 		WRITE_ONCE(p->gate.clean, gate.clean);
 		raw_write_seqcount_end(&p->seq);
 	}
+	if (atomic_read(&copy->lend_room) != gate.lend)
+		atomic_set(&copy->lend_room, gate.lend);
 	/*
 	 * Pairs with the barrier in read_seqcount_retry().  Whoever sees what the worker makes
 	 * visible after this, such as a completed write, also sees the new gate.

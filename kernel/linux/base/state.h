@@ -30,6 +30,7 @@ struct raftblk_state {
 	bool banned;		/* cut off by 'raftblk fence' */
 	bool proving;		/* may have lost acknowledged entries, so its vote is restricted */
 	bool behind;		/* needs entries that the leader's log no longer has */
+	bool disk_slow;		/* has handed leadership over because of its disk */
 	bool incomplete;	/* catching up: parts of the data area are out of date */
 	bool removed;		/* no longer takes part: has left the volume, or is superseded */
 	bool superseded;	/* also runs on another machine, where it was started later */

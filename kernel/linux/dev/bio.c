@@ -129,11 +129,11 @@ void raftblk_blk_fail(struct raftblk_blk_req *br)
 /* Requests to the worker */
 
 /* The caller is in an RCU read-side section.  Return the group that has got the request. */
-static struct raftblk_group *blk_enqueue(struct raftblk_blk_req *br)
+static struct raftblk_group *blk_enqueue(struct raftblk_blk_req *br, bool read)
 {
 	struct raftblk_group *grp = br->grp->shard ? br->grp : raftblk_volume_root(br->vol);
 
-	llist_add(&br->node, &grp->submitted);
+	llist_add(&br->node, read ? &grp->reads : &grp->submitted);
 	return grp;
 }
 
@@ -146,7 +146,7 @@ void raftblk_blk_resume(struct raftblk_blk_req *br)
 	struct raftblk_group *grp;
 
 	rcu_read_lock();
-	grp = blk_enqueue(br);
+	grp = blk_enqueue(br, false);
 	raftblk_blk_hurry(grp);
 	raftblk_group_kick(grp);
 	rcu_read_unlock();
@@ -244,9 +244,14 @@ static void blk_kick(struct raftblk_group *grp)
 	}
 }
 
-bool raftblk_blk_is_due(struct raftblk_group *grp)
+static bool writes_are_due(struct raftblk_group *grp)
 {
 	return atomic_read(&grp->gathered) > READ_ONCE(grp->gather);
+}
+
+bool raftblk_blk_is_due(struct raftblk_group *grp)
+{
+	return writes_are_due(grp) || !llist_empty(&grp->reads);
 }
 
 void raftblk_blk_kick(struct raftblk_group *grp)
@@ -255,17 +260,19 @@ void raftblk_blk_kick(struct raftblk_group *grp)
 		blk_kick(grp);
 }
 
-/* The barrier in atomic_add_return() pairs with worker_sleep(). */
+/* The barriers in llist_add() and atomic_add_return() pair with worker_sleep(). */
 struct raftblk_group *raftblk_blk_queue(struct raftblk_blk_req *br)
 {
 	bool gathers = br->req.op == RAFTBLK_OP_WRITE && !op_is_flush(br->bio->bi_opf) &&
 		       br->req.nsect < GATHER_BYTES >> SECTOR_SHIFT;
+	bool read = br->req.op == RAFTBLK_REQ_READ;
 	struct raftblk_group *grp;
 
 	rcu_read_lock();
-	grp = blk_enqueue(br);
+	grp = blk_enqueue(br, read);
 	rcu_read_unlock();
-	atomic_add_return(gathers ? 1 : GATHER_DUE, &grp->gathered);
+	if (!read)
+		atomic_add_return(gathers ? 1 : GATHER_DUE, &grp->gathered);
 	return grp;
 }
 
@@ -417,18 +424,12 @@ static void blk_count(struct raftblk_group *grp, const struct raftblk_req *req)
 	}
 }
 
-void raftblk_blk_take(struct raftblk_group *grp)
+static void take_list(struct raftblk_group *grp, struct llist_head *list)
 {
+	struct llist_node *first = llist_reverse_order(llist_del_all(list));
 	bool stopped = raftblk_group_is_stopped(grp);
 	struct raftblk_blk_req *br, *next;
-	struct llist_node *first;
 
-	/*
-	 * Reset the count before taking the list.  In the other order, a request that comes in
-	 * between could stay on the list without being counted.
-	 */
-	atomic_set(&grp->gathered, 0);
-	first = llist_reverse_order(llist_del_all(&grp->submitted));
 	raftblk_ini_set_look(grp->ini,
 			     READ_ONCE(raftblk_reader_timeout_ms) * RAFTBLK_NSEC_PER_MSEC);
 	llist_for_each_entry_safe(br, next, first, node) {
@@ -440,6 +441,20 @@ void raftblk_blk_take(struct raftblk_group *grp)
 		blk_count(grp, &br->req);
 		raftblk_ini_submit(grp->ini, raftblk_now(), &br->req);
 	}
+}
+
+void raftblk_blk_take(struct raftblk_group *grp, bool all)
+{
+	if (all || writes_are_due(grp)) {
+		/*
+		 * Reset the count before taking the list.  In the other order, a request that comes
+		 * in between could stay on the list without being counted.
+		 */
+		atomic_set(&grp->gathered, 0);
+		take_list(grp, &grp->submitted);
+	}
+	if (!llist_empty(&grp->reads))
+		take_list(grp, &grp->reads);
 }
 
 void raftblk_blk_read(struct raftblk_copy *copy, struct raftblk_req *req)

@@ -62,8 +62,11 @@ u32 raftblk_blk_lost_writes(struct raftblk_volume *vol);
 
 /* Worker only, except for raftblk_blk_is_due() and raftblk_blk_hurry() */
 
-/* Pass the requests on grp->submitted to the replica, or fail them if the replica was stopped. */
-void raftblk_blk_take(struct raftblk_group *grp);
+/*
+ * Pass the submitted requests to the replica, or fail them if the replica was stopped.  Writes that
+ * still gather are left, unless @all is set.
+ */
+void raftblk_blk_take(struct raftblk_group *grp, bool all);
 
 /* Have enough requests come for the worker to take them now?  See raftblk_replica_gather(). */
 bool raftblk_blk_is_due(struct raftblk_group *grp);

@@ -7,6 +7,7 @@
  * because it saves two context switches, and with shards two messages.  The worker publishes a gate
  * that says whether this is allowed; struct raftblk_read_gate explains why it is safe.  If the read
  * fails, or if the copy may no longer lead when it ends, the worker reads again.
+ * While followers would answer sooner than this disk, some reads go to the worker, which lends them.
  */
 #include <linux/slab.h>
 
@@ -22,7 +23,8 @@ static bool pass_get(struct raftblk_pass *pass, const struct raftblk_req *req)
 	raftblk_copy_gate(copy, &gate);
 	pass->term = gate.term;
 	pass->nsect = req->nsect;
-	return raftblk_gate_is_open(&gate, pass->epoch, raftblk_now()) &&
+	pass->began_at = raftblk_now();
+	return raftblk_gate_is_open(&gate, pass->epoch, pass->began_at) &&
 	       !raftblk_replica_is_pending(&copy->replica, req->sector, req->nsect);
 }
 
@@ -41,19 +43,29 @@ static bool pass_submit(struct raftblk_pass *pass, struct bio *bio, bio_end_io_t
 	return true;
 }
 
+static bool may_be_lent(const struct raftblk_pass *pass)
+{
+	return pass->nsect <= pass->copy->replica.params.lend_sectors;
+}
+
 /* The lower device has ended @bio.  Give it an error if its data may not be used.  Any context. */
 static void pass_check(struct raftblk_pass *pass, struct bio *bio)
 {
 	struct raftblk_copy *copy = pass->copy;
 	struct raftblk_read_gate gate;
+	u64 now;
 
 	raftblk_copy_gate(copy, &gate);
+	now = raftblk_now();
 	if (bio->bi_status || pass->unsettled != atomic_read(&copy->unsettled) ||
-	    !raftblk_gate_confirms(&gate, pass->term, pass->epoch, raftblk_now())) {
+	    !raftblk_gate_confirms(&gate, pass->term, pass->epoch, now)) {
 		atomic64_dec(&copy->direct_begun);
 		bio->bi_status = BLK_STS_IOERR;
 		return;
 	}
+	if (may_be_lent(pass))
+		WRITE_ONCE(copy->direct_ns, raftblk_read_mean(READ_ONCE(copy->direct_ns),
+							      min_t(u64, now - pass->began_at, S32_MAX)));
 	atomic64_inc(&copy->direct_reads);	/* also tells the worker that the disk answers */
 	atomic64_add((u64)pass->nsect << SECTOR_SHIFT, &copy->direct_read_bytes);
 }
@@ -79,11 +91,18 @@ static void plain_ended(struct bio *clone)
 	clone_ended(clone);
 }
 
+/* Would the worker lend this read to a follower?  Then it takes a place of that follower's share. */
+static bool is_to_be_lent(const struct raftblk_pass *pass)
+{
+	return may_be_lent(pass) && atomic_dec_if_positive(&pass->copy->lend_room) >= 0;
+}
+
 static bool plain_read(struct raftblk_blk_req *br)
 {
 	br->pass = (struct raftblk_pass){ .copy = raftblk_copy_of(br->grp) };
 	br->pass.until = RAFTBLK_NEVER;
-	return pass_get(&br->pass, &br->req) && pass_submit(&br->pass, &br->clone, plain_ended);
+	return pass_get(&br->pass, &br->req) && !is_to_be_lent(&br->pass) &&
+	       pass_submit(&br->pass, &br->clone, plain_ended);
 }
 
 /*

@@ -10,6 +10,7 @@
  * struct raftblk_pass - a read that has passed the gate of @copy
  * @term, @epoch: those of the gate when the read began
  * @unsettled: the same for copy->unsettled
+ * @began_at: when it passed the gate
  * @bio: for the lower device
  * @until: nobody waits for @bio after this time
  * @next: in its batch, see defer.c
@@ -20,6 +21,7 @@ struct raftblk_pass {
 	u64 epoch;
 	int unsettled;
 	u32 nsect;
+	u64 began_at;
 	struct bio *bio;
 	u64 until;
 	struct raftblk_pass *next;

@@ -92,13 +92,10 @@ static void lower_bio_put(struct bio *bio)
 /* Submitting */
 
 /* If the device was busy, submit the bio again.  Otherwise end it.  Any context. */
-static void attempt_ended(struct bio *attempt)
+static void lower_bio_ended(struct lower_bio *lb, blk_status_t status)
 {
-	struct lower_bio *lb = container_of(attempt, struct lower_bio, attempt);
-	blk_status_t status = attempt->bi_status;
 	struct raftblk_io *io = lb->bio.bi_private;
 
-	bio_uninit(attempt);
 	lb->bio.bi_status = status;
 	/* The queue was full, or memory short.  Try again, because the disk has no fault. */
 	if (unlikely(status == BLK_STS_AGAIN || status == BLK_STS_RESOURCE)) {
@@ -109,6 +106,14 @@ static void attempt_ended(struct bio *attempt)
 		raftblk_io_fail(io, blk_status_to_errno(status));
 	lower_bio_put(&lb->bio);
 	raftblk_io_end(io);
+}
+
+static void attempt_ended(struct bio *attempt)
+{
+	blk_status_t status = attempt->bi_status;
+
+	bio_uninit(attempt);
+	lower_bio_ended(container_of(attempt, struct lower_bio, attempt), status);
 }
 
 /*
@@ -146,19 +151,106 @@ static void submit_work(struct work_struct *work)
 	memalloc_noreclaim_restore(noreclaim);
 }
 
+/*
+ * One bio in the place of @nr adjacent ones, from @first on.  The block layer would merge them only
+ * below dm-thin, which has then zeroed or copied their chunk already.
+ */
+struct merged_bio {
+	struct llist_node *first;
+	u32 nr;
+	struct bio bio;
+	struct bio_vec vec[];
+};
+
+/* Any context.  A bio that has to be tried again goes alone. */
+static void merged_ended(struct bio *bio)
+{
+	struct merged_bio *all = container_of(bio, struct merged_bio, bio);
+	struct llist_node *node = all->first;
+	blk_status_t status = bio->bi_status;
+	struct lower_bio *lb;
+	u32 nr = all->nr;
+
+	bio_uninit(bio);
+	kfree(all);
+	while (nr--) {
+		lb = llist_entry(node, struct lower_bio, node);
+		node = node->next;
+		lower_bio_ended(lb, status);
+	}
+}
+
+static bool may_merge(const struct bio *bio)
+{
+	const struct raftblk_io *io = bio->bi_private;
+
+	return io->kind == RAFTBLK_ACT_APPLY && bio_op(bio) == REQ_OP_WRITE && bio->bi_vcnt &&
+	       io->copy->replica.params.thin_sectors && !bdev_get_integrity(bio->bi_bdev);
+}
+
+/* Return how many bios from @first on are adjacent in one chunk, and their pages in @vecs. */
+static u32 count_adjacent(struct lower_bio *first, u32 *vecs)
+{
+	const struct raftblk_io *io = first->bio.bi_private;
+	u64 sector = first->bio.bi_iter.bi_sector;
+	struct lower_bio *lb;
+	u32 nr = 0;
+
+	*vecs = 0;
+	llist_for_each_entry(lb, &first->node, node) {
+		if (!may_merge(&lb->bio) || lb->bio.bi_iter.bi_sector != sector ||
+		    lb->bio.bi_opf != first->bio.bi_opf || *vecs + lb->bio.bi_vcnt > BIO_MAX_VECS)
+			break;
+		nr++;
+		*vecs += lb->bio.bi_vcnt;
+		sector = bio_end_sector(&lb->bio);
+		if (!raftblk_into_chunk(&io->copy->replica, sector))
+			break;
+	}
+	return nr;
+}
+
+/* Submit @first, if possible together with its neighbours.  Return the next bio on its list. */
+static struct llist_node *submit_adjacent(struct lower_bio *first)
+{
+	struct llist_node *node = first->node.next;
+	u32 vecs, nr = count_adjacent(first, &vecs), i;
+	struct merged_bio *all = NULL;
+	const struct bio_vec *v;
+	struct bio *bio;
+
+	if (nr > 1)
+		all = kmalloc(struct_size(all, vec, vecs), RAFTBLK_GFP_EASY);
+	if (!all) {
+		submit(first, 0);
+		return node;
+	}
+	all->first = &first->node;
+	all->nr = nr;
+	bio_init(&all->bio, first->bio.bi_bdev, all->vec, vecs, first->bio.bi_opf);
+	all->bio.bi_iter.bi_sector = first->bio.bi_iter.bi_sector;
+	all->bio.bi_end_io = merged_ended;
+	for (node = all->first; nr--; node = node->next) {
+		bio = &llist_entry(node, struct lower_bio, node)->bio;
+		for (i = 0, v = bio->bi_io_vec; i < bio->bi_vcnt; i++, v++)
+			__bio_add_page(&all->bio, v->bv_page, v->bv_len, v->bv_offset);
+	}
+	submit_bio(&all->bio);
+	return node;
+}
+
 /* All bios share one plug, so that the block layer can merge neighbours. */
 void raftblk_bios_submit_deferred(struct work_struct *work)
 {
 	struct raftblk_lower_dev *dev = container_of(work, struct raftblk_lower_dev, submit);
 	struct llist_node *oldest = llist_reverse_order(llist_del_all(&dev->deferred));
 	unsigned int noreclaim = memalloc_noreclaim_save();
-	struct lower_bio *lb, *next;
 	struct blk_plug plug;
 
 	blk_start_plug(&plug);
-	llist_for_each_entry_safe(lb, next, oldest, node) {
+	while (oldest) {
 		cond_resched();
-		submit(lb, 0);
+		oldest = submit_adjacent(llist_entry(oldest, struct lower_bio, node));
 	}
 	blk_finish_plug(&plug);
 	memalloc_noreclaim_restore(noreclaim);

@@ -104,7 +104,7 @@ static void read_submit(struct raftblk_copy *copy, struct raftblk_chunk_op *op,
 	op->io.then = &op->work;
 	/* A hole that another member copies would stay there. */
 	op->io.needs_probe = kind == RAFTBLK_ACT_CHUNK_SERVE && copy->lower->probe.sector &&
-			     !raftblk_replica_ckpt_covers(&copy->replica, op->what.sector);
+			     !raftblk_replica_flush_covers(&copy->replica, op->what.sector);
 	if (raftblk_io_admit(copy->lower, &op->io))
 		add_wanted(&c, op);
 	raftblk_chain_submit(&c);

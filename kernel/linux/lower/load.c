@@ -13,8 +13,10 @@
 #include "lower_internal.h"
 
 #define RECOVERY_BUF_BYTES	(1U << 20)
-/* Each checkpoint probes the thin pool.  Until then, a read may miss a write that was dropped. */
+/* Each flush probes the thin pool.  Until then, a read may miss a write that was dropped. */
 #define PROBE_NS		RAFTBLK_NSEC_PER_SEC
+/* A flush that is shorter is not worth the wait for a round. */
+#define ROUND_NS		RAFTBLK_NSEC_PER_MSEC
 
 static int read_slot(struct block_device *bdev, u64 sector, void *buf)
 {
@@ -559,7 +561,13 @@ static int start_replica(struct raftblk_copy *copy, const struct raftblk_vote *v
 	if (err)
 		goto err_free;
 	params.once = copy->once;
-	params.busy_ckpt_ns = raftblk_probe_place(copy) ? PROBE_NS : 0;
+	params.probe_ns = raftblk_probe_place(copy) ? PROBE_NS : 0;
+	if (copy->thin && !copy->log_dev)
+		params.thin_sectors = bdev_discard_granularity(raftblk_lower_bdev(copy)) >>
+				      SECTOR_SHIFT;
+	/* A thin volume claims FUA, whatever is below it. */
+	if (params.thin_sectors || !copy->lower->log_dev->fua)
+		params.round_ns = ROUND_NS;
 	params.features = raftblk_super_offers(&copy->grp.super);
 	params.reaches = raftblk_net_reaches;
 	/* The shards of a volume share what one group would take. */

@@ -112,6 +112,26 @@ static void slots_submit(struct raftblk_copy *copy, struct raftblk_bio_chain *c,
 	raftblk_chain_submit(c);
 }
 
+/* dm-thin neither zeroes nor copies a chunk that one bio covers.  The next record commits them. */
+static void zeros_submit(struct raftblk_copy *copy, struct raftblk_io *io,
+			 const struct raftblk_log_write *w)
+{
+	u32 chunk = copy->replica.params.thin_sectors, done, n;
+	struct ring_cursor r;
+
+	ring_begin(&r, copy, io, w->clear_pos);
+	r.chain.opf = REQ_OP_WRITE | REQ_SYNC | REQ_IDLE;
+	for (done = 0; done < w->clear_sectors; done += n) {
+		if (!(done % chunk)) {
+			raftblk_chain_submit(&r.chain);
+			r.chain.vecs = DIV_ROUND_UP(chunk, PAGE_SECTORS);
+		}
+		n = min3((u32)PAGE_SECTORS, chunk - done % chunk, w->clear_sectors - done);
+		raftblk_chain_add(&r.chain, ZERO_PAGE(0), 0, n << SECTOR_SHIFT);
+	}
+	raftblk_chain_submit(&r.chain);
+}
+
 static void log_submit(struct raftblk_copy *copy, struct raftblk_log_io *lio,
 		       const struct raftblk_log_write *w, void *header, u32 pages)
 {
@@ -131,6 +151,8 @@ static void log_submit(struct raftblk_copy *copy, struct raftblk_log_io *lio,
 	if (w->pad_bytes)
 		ring_add_pad(&r, lio->payload[lio->nr - 1], w->pad_bytes);
 	raftblk_chain_submit(&r.chain);
+	if (w->clear_sectors)
+		zeros_submit(copy, &lio->io, w);
 	if (!w->slot_bytes)
 		return;
 	r.chain.vecs = pages + w->nr;	/* a page may be in two pieces */

@@ -46,6 +46,8 @@ static void watch_direct_reads(struct raftblk_copy *copy)
 	/* Read the number of ended reads first, so that it never exceeds that of begun ones. */
 	smp_rmb();
 	begun = atomic64_read(&copy->direct_begun);
+	if (ended != copy->replica.disk.direct_ended)
+		raftblk_replica_direct_reads_took(&copy->replica, READ_ONCE(copy->direct_ns));
 	raftblk_replica_direct_reads(&copy->replica, now, begun - ended, ended);
 	WRITE_ONCE(copy->reads_wait, w->busy ? w->moved_at : 0);
 	if (unlikely(now >= test_read_due(copy)))
@@ -129,6 +131,10 @@ static void copy_state(struct raftblk_group *grp, struct raftblk_state *s)
 	s->fault = rep->fault;
 	s->diskless = rep->diskless || rep->ini.move.wanted;
 	s->readers_keep = !(rep->ini.features & RAFTBLK_FEATURE_WRITERS);
+	s->disk_slow = raftblk_disk_is_slow(rep);
+	if (s->disk_slow && !old->disk_slow)
+		grp_warn(grp, "%s is far slower than the disks of the other members, so another member leads; check the disk\n",
+			 raftblk_copy_of(grp)->path);
 	if (trace_raftblk_election_enabled() &&
 	    (s->role != old->role || s->term != old->term || s->leader != old->leader))
 		trace_raftblk_election(grp, &rep->raft);

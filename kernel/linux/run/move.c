@@ -51,7 +51,7 @@ static int in_copy_worker(struct raftblk_group *copy, void *arg)
 
 	list_for_each_entry(req, &copy->ini->read.reading, link)
 		atomic_add(!req->peer, &m->vol->reads_left);
-	raftblk_blk_take(copy);
+	raftblk_blk_take(copy, true);
 	raftblk_client_inherit(raftblk_client_of(m->client->ini), raftblk_now(), copy->ini);
 	raftblk_table_swap(copy, m->client, swap_places, m);
 	return 0;

@@ -157,7 +157,7 @@ bool raftblk_worker_act(struct raftblk_group *grp)
 	bool more;
 
 	if (raftblk_blk_is_due(grp))
-		raftblk_blk_take(grp);
+		raftblk_blk_take(grp, false);
 	raftblk_node_call(grp->ini, tick, raftblk_now());
 	more = carry_out_all(grp);
 	return (grp->vol->shards && raftblk_shards_serve(grp)) || more;

@@ -270,7 +270,7 @@ void raftblk_health_step(struct raftblk_replica *rep)
 /* ---- messages ---- */
 
 /* A later release may know more. */
-#define TROUBLES	(2 * RAFTBLK_TROUBLE_LOST_BLOCKS - 1)
+#define TROUBLES	(2 * RAFTBLK_TROUBLE_DISK_SLOW - 1)
 
 static void health_encode(const struct raftblk_replica *rep, const struct raftblk_member_health *h,
 			  struct raftblk_wire_health *w)

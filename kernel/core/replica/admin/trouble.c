@@ -76,6 +76,8 @@ u32 raftblk_troubles_own(struct raftblk_replica *rep)
 	watch_catchup(rep);
 	if (raftblk_disk_hangs(rep))
 		troubles |= RAFTBLK_TROUBLE_DISK_HANGS;
+	if (raftblk_disk_is_slow(rep))
+		troubles |= RAFTBLK_TROUBLE_DISK_SLOW;
 	if (rep->raft.proof.index)
 		troubles |= RAFTBLK_TROUBLE_LOST_LOG;
 	if (rep->lost.list.nr)

@@ -228,7 +228,8 @@ static void batch_begin(struct raftblk_replica *rep)
 	raftblk_due_clear_credit(rep);
 	raftblk_pending_turn(&ap->pending);
 	batch_gather(rep);
-	ap->nr_batch = raftblk_batch_choose(ap->batch, ap->nr_batch, &ap->overlap);
+	ap->nr_batch = raftblk_batch_choose(ap->batch, ap->nr_batch, rep->params.thin_sectors,
+					    &ap->overlap);
 	for (i = 0; i < ap->nr_batch; i++) {
 		e = batch_entry(rep, i);
 		e->state |= RAFTBLK_ENTRY_APPLYING;
@@ -310,6 +311,7 @@ bool raftblk_replica_apply_next(struct raftblk_replica *rep, struct raftblk_acti
 	e = batch_entry(rep, ap->begun);
 	if (apply_waits(rep, e) || !raftblk_entry_has_turn(rep, e))
 		return false;
+	raftblk_timing_apply_begins(rep);
 	ap->writing_bytes += e->bytes;
 	a->type = RAFTBLK_ACT_APPLY;
 	a->index = ap->first + ap->batch[ap->begun++].nr;
@@ -345,6 +347,7 @@ void raftblk_replica_applied(struct raftblk_replica *rep, u64 now, u64 index, in
 		return;
 	ap->index[i] = ap->index[--ap->nr];
 	ap->writing_bytes -= e->bytes;
+	raftblk_timing_apply_ended(rep, e);
 	/*
 	 * This member is being stopped, so the write may have been aborted halfway.  Then the entry
 	 * does not count as applied, and is applied again after the next start.

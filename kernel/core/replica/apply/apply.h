@@ -38,7 +38,7 @@ void raftblk_pending_turn(struct raftblk_pending *p);
 void raftblk_pending_applied(struct raftblk_pending *p, u64 index);
 
 /* batch.c */
-u32 raftblk_batch_choose(struct raftblk_batch_item *item, u32 nr, bool *overlap);
+u32 raftblk_batch_choose(struct raftblk_batch_item *item, u32 nr, bool thin, bool *overlap);
 
 /* switch.c; only with rep->once */
 /* May these sectors of the data area be written now?  If not, they may after a checkpoint. */

@@ -37,15 +37,31 @@ static bool item_covers(const struct raftblk_batch_item *a, const struct raftblk
 	return a->nr > b->nr && item_end(a) >= item_end(b);
 }
 
+/* The items are sorted by sector.  Sort each group of items that overlap by index. */
+static void sort_groups(struct raftblk_batch_item *item, u32 nr)
+{
+	u32 first, next;
+	u64 end;
+
+	for (first = 0; first < nr; first = next) {
+		end = item_end(&item[first]);
+		for (next = first + 1; next < nr && item[next].sector < end; next++)
+			end = max(end, item_end(&item[next]));
+		if (next - first > 1)
+			sort_r(item + first, next - first, sizeof(*item), cmp_index, NULL, NULL);
+	}
+}
+
 /*
  * Remove the items that need not be written, and return how many are left.  Sort the remaining
  * items by sector, so that the block layer can merge neighbours.  But if any of them overlap, set
- * @overlap, and sort all remaining items by index instead, so that the newest data is written last.
+ * @overlap, and sort the items by index instead, so that the newest data is written last.  On a
+ * @thin volume, only those that overlap lose their place, because neighbours may fill a chunk.
  *
  * Each item is compared only with the last one that was kept.  So some covered items may be written
  * nevertheless, which does no harm.
  */
-u32 raftblk_batch_choose(struct raftblk_batch_item *item, u32 nr, bool *overlap)
+u32 raftblk_batch_choose(struct raftblk_batch_item *item, u32 nr, bool thin, bool *overlap)
 {
 	u32 i, kept = 0;
 	u64 end = 0;
@@ -60,7 +76,9 @@ u32 raftblk_batch_choose(struct raftblk_batch_item *item, u32 nr, bool *overlap)
 		end = max(end, item_end(&item[i]));
 		item[kept++] = item[i];
 	}
-	if (*overlap)
+	if (*overlap && thin)
+		sort_groups(item, kept);
+	else if (*overlap)
 		sort_r(item, kept, sizeof(*item), cmp_index, NULL, NULL);
 	return kept;
 }

@@ -4,7 +4,7 @@
  *
  * Entries gather, so that a block that is written several times goes to the data area once.  But
  * if a whole batch went to the disk at once, the log and all reads would wait behind it.  So while
- * new entries come, a batch is written only a quarter faster than the next one gathers.
+ * new entries come, a batch is written only a little faster than the next one gathers.
  */
 #include "apply.h"
 
@@ -90,7 +90,7 @@ static bool is_paced(struct raftblk_replica *rep)
  */
 static u64 earned_bytes(const struct raftblk_replica *rep)
 {
-	return rep->track.unapplied_bytes * 5 / 4;
+	return rep->track.unapplied_bytes + (rep->track.unapplied_bytes >> rep->params.apply_lead);
 }
 
 /* The bytes that the batch may write now */
@@ -105,14 +105,44 @@ void raftblk_due_clear_credit(struct raftblk_replica *rep)
 	rep->apply.in_run = false;
 }
 
-/* Would the next entry of the batch merge with one that is starting now? */
+/* Does @item begin a chunk of a thin pool? */
+static bool begins_chunk(const struct raftblk_replica *rep, const struct raftblk_batch_item *item)
+{
+	return !raftblk_into_chunk(rep, rep->super.data_start + item->sector);
+}
+
+/*
+ * Would the next entry of the batch merge with one that is starting now?  A thin pool neither zeroes
+ * nor copies a chunk that one write covers, so there a run ends where a chunk does.
+ */
 static bool extends_run(const struct raftblk_replica *rep)
 {
 	const struct raftblk_apply *ap = &rep->apply;
 	const struct raftblk_batch_item *item = &ap->batch[ap->begun];
 
-	return ap->in_run && item[-1].sector + item[-1].nsect == item->sector &&
-	       (u64)-credit(rep) < raftblk_batch_bytes(rep) / OVERDRAFT_PART;
+	if (!ap->in_run || item[-1].sector + item[-1].nsect != item->sector)
+		return false;
+	if (rep->params.thin_sectors)
+		return !begins_chunk(rep, item) && (u64)-credit(rep) < rep->params.slice_bytes;
+	return (u64)-credit(rep) < raftblk_batch_bytes(rep) / OVERDRAFT_PART;
+}
+
+/* The entries that fill a chunk have to start together, so they wait until there is room for all. */
+static bool chunk_waits(const struct raftblk_replica *rep, const struct raftblk_entry *e)
+{
+	const struct raftblk_apply *ap = &rep->apply;
+	const struct raftblk_batch_item *item = &ap->batch[ap->begun];
+	u32 chunk = rep->params.thin_sectors, nr = chunk / e->nsect;
+
+	return nr > 1 && nr <= RAFTBLK_APPLY_DEPTH / 2 && ap->nr + nr > RAFTBLK_APPLY_DEPTH &&
+	       ap->begun + 1 < ap->nr_batch && item[1].sector == item->sector + item->nsect &&
+	       begins_chunk(rep, item);
+}
+
+/* While new chunks delay the log, they come in slices.  Then only one record in many waits. */
+static s64 least_credit(const struct raftblk_replica *rep)
+{
+	return rep->timing.sliced_bytes && !rep->apply.in_run ? rep->params.slice_bytes : 1;
 }
 
 /*
@@ -123,9 +153,10 @@ bool raftblk_entry_has_turn(struct raftblk_replica *rep, const struct raftblk_en
 {
 	struct raftblk_apply *ap = &rep->apply;
 
-	if (ap->writing_bytes >= rep->params.apply_bytes)
+	if (ap->writing_bytes >= rep->params.apply_bytes ||
+	    (rep->params.thin_sectors && chunk_waits(rep, e)))
 		return false;
-	ap->in_run = credit(rep) > 0 || extends_run(rep);
+	ap->in_run = credit(rep) >= least_credit(rep) || extends_run(rep);
 	if (!ap->in_run)
 		return !is_paced(rep);
 	ap->spent_bytes += raftblk_apply_bytes(rep, e);

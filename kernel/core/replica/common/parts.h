@@ -121,6 +121,71 @@ struct raftblk_disk {
 };
 
 /**
+ * struct raftblk_timed_record - a record that is being written
+ * @began_at: 0 if its time says nothing about the disk
+ * @is_small: the device is thin, and the record is far smaller than a slice
+ * @enters_chunk: it is small, and begins a chunk of the thin pool
+ */
+struct raftblk_timed_record {
+	u64 began_at;
+	bool is_small;
+	bool enters_chunk;
+};
+
+/**
+ * struct raftblk_timing - how long writes take.  A time of 0 is not known
+ * @record: by id, as in struct raftblk_log
+ * @records: how many have ended in the present span
+ * @log_ns, @apply_ns: the shortest write of this span, to the log and to the data area
+ * @before_ns: the shortest write of the span before
+ * @last_ns: the time of the last record
+ * @apply_began_at: when apply ended its rest; 0: a write has ended since
+ * @apply_busy_ns: for how long apply has had writes in flight, up to @apply_busy_at
+ * @slow_records: how many small records in a row took long
+ * @slow_chunks: how many records in a row took long when they began a chunk
+ * @cleared_pos: the ring has its chunks up to here
+ *
+ * The conclusions:
+ * @flush_ns: 0, or each record waits for a flush, and takes at least this long
+ * @sliced_bytes: so many bytes are to be applied in slices
+ * @clears: the next small record is to take zeros along, for the chunks ahead of it
+ */
+struct raftblk_timing {
+	struct raftblk_timed_record record[RAFTBLK_LOG_WRITES];
+	u32 records;
+	u64 log_ns;
+	u64 apply_ns;
+	u64 before_ns;
+	u64 last_ns;
+	u64 apply_began_at;
+	u64 apply_busy_ns;
+	u64 apply_busy_at;
+	u32 slow_records;
+	u32 slow_chunks;
+	u64 cleared_pos;
+
+	u64 flush_ns;
+	u32 sliced_bytes;
+	bool clears;
+};
+
+/**
+ * struct raftblk_borrower - what the leader knows of a follower that could read for it
+ * @serves: it has offered that in its last answer to a heartbeat, which took @trip_ns
+ * @share: how many reads it gets at a time, in parts of a read
+ * @reads: how many it has now
+ * @answer_ns, @answered_at: how long its last read took, and when that ended
+ */
+struct raftblk_borrower {
+	bool serves;
+	u32 share;
+	u32 reads;
+	u64 trip_ns;
+	u64 answer_ns;
+	u64 answered_at;
+};
+
+/**
  * struct raftblk_owed - messages to be sent to a peer, except those of consensus (struct raft_owe)
  * @pull: answer to a PULL_REQ
  * @read: answer to a READ_REQ.  It is sent when raft_read_confirmed() is true for @round, and
@@ -133,6 +198,8 @@ struct raftblk_disk {
  * @grow.answer: the last answer of the peer to a GROW_REQ of this leader
  * @health: a HEALTH message has to be sent
  * @zero_shift: what the peer has last said of its device, see struct raftblk_zeroes
+ * @spare: the peer has last said that its disk could do twice as much
+ * @borrower: the reads that the peer does for this leader
  *
  * Each answer repeats the ctx of the peer's question.  If ctx is 0, no answer is owed.
  */
@@ -178,6 +245,8 @@ struct raftblk_owed {
 	} grow;			/* admin/resize.c */
 	bool health;		/* admin/health.c */
 	u8 zero_shift[RAFTBLK_ZERO_KINDS];	/* apply/zeroes.c */
+	bool spare;		/* replica.c, for io/slow.c */
+	struct raftblk_borrower borrower;	/* io/lend.c */
 };
 
 #endif /* RAFTBLK_COMMON_PARTS_H */

@@ -181,16 +181,12 @@ void raftblk_receive_submit(struct raftblk_replica *rep, u32 slot, struct raftbl
  * This member's writes and those of the others take turns.  A write that finds no room keeps its
  * turn, because a large one would otherwise wait for as long as small ones keep coming.
  */
-void raftblk_admit_step(struct raftblk_replica *rep)
+static void append_all(struct raftblk_replica *rep)
 {
 	struct raftblk_queue *q = &rep->queue;
 	enum outcome outcome;
 	u32 idle = 0;
 
-	if (rep->raft.role != RAFT_LEADER) {
-		raftblk_queue_drop(rep);
-		return;
-	}
 	if (likely(!q->nr)) {
 		while (append_own(rep) == MOVED)
 			;
@@ -202,4 +198,16 @@ void raftblk_admit_step(struct raftblk_replica *rep)
 			return;
 		idle = outcome == MOVED ? 0 : idle + 1;
 	}
+}
+
+void raftblk_admit_step(struct raftblk_replica *rep)
+{
+	if (rep->raft.role != RAFT_LEADER) {
+		raftblk_queue_drop(rep);
+		return;
+	}
+	if (!rep->timing.flush_ns || !raftblk_round_waits(rep))
+		append_all(rep);
+	if (rep->queue.nr || !list_empty(&rep->ini.write.waiting) || rep->slow.held_at)
+		raftblk_slow_note(rep);
 }

@@ -278,6 +278,7 @@ static void hand_over_step(struct raftblk_replica *rep)
 		return;
 	slot = raftblk_config_find(&r->config, owner);
 	if (slot < 0 || !raftblk_member_votes(&r->config.member[slot]) || !peer_holds(rep, slot) ||
+	    r->peer[slot].disk_slow ||
 	    (!raftblk_only_leader_writes(rep) && r->peer[slot].incomplete))
 		return;
 	raftblk_hand_over(rep, slot);

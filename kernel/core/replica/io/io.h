@@ -47,6 +47,14 @@ static inline u64 raftblk_late_ns(const struct raftblk_replica *rep)
 	return div64_u64(rep->raft.params.election_ns, 100) * rep->raft.params.lease_percent;
 }
 
+/* Leader: is @p complete and well, and has it answered one of the last heartbeats? */
+static inline bool raftblk_follows_closely(const struct raftblk_replica *rep,
+					   const struct raft_peer *p)
+{
+	return p->progress == RAFT_STREAM && !p->incomplete && !p->disk_stuck && p->lease_at &&
+	       rep->now < p->lease_at + 3 * rep->raft.params.heartbeat_ns;
+}
+
 /* local.c */
 raftblk_write_check raftblk_local_check;
 /* For a member that does not lead: let the initiator talk to the leader. */
@@ -59,6 +67,32 @@ void raftblk_stream_follow(struct raftblk_replica *rep);
 void raftblk_admit_step(struct raftblk_replica *rep);
 /* Drop the writes of others that are not appended.  Their senders send them again. */
 void raftblk_queue_drop(struct raftblk_replica *rep);
+
+/* rounds.c */
+/* Leader with timing.flush_ns: should the writes that wait go on waiting, and be appended later? */
+bool raftblk_round_waits(struct raftblk_replica *rep);
+
+/* slow.c */
+/* The leader has appended what it could.  Note whether its disk holds the other writes up. */
+void raftblk_slow_note(struct raftblk_replica *rep);
+void raftblk_slow_step(struct raftblk_replica *rep);
+/* Members tell their leader how their disk does, in each HEARTBEAT_RESP. */
+void raftblk_slow_tell(const struct raftblk_replica *rep, struct raftblk_msg *m);
+
+/* lend.c */
+/* How many more reads would this member lend now? */
+u32 raftblk_lend_room(const struct raftblk_replica *rep);
+/* This leader may read @req now.  Return true if a follower is to do that. */
+bool raftblk_lend(struct raftblk_replica *rep, struct raftblk_req *req);
+void raftblk_lend_own_read_ended(struct raftblk_replica *rep, const struct raftblk_req *req);
+/* Take back the reads that have waited too long.  Only needed if rep->lend.any is set. */
+void raftblk_lend_step(struct raftblk_replica *rep);
+bool raftblk_lend_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
+/* Return false if the GOT @m answers no lent read. */
+bool raftblk_lend_got(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
+/* Followers offer to read in each HEARTBEAT_RESP. */
+void raftblk_lend_tell(const struct raftblk_replica *rep, struct raftblk_msg *m);
+void raftblk_lend_told(struct raftblk_replica *rep, u32 slot, const struct raftblk_msg *m);
 
 /* senders.c */
 struct raftblk_sender *raftblk_sender_find(struct raftblk_replica *rep, u32 node);

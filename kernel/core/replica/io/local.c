@@ -94,6 +94,9 @@ void raftblk_receive_answer(struct raftblk_replica *rep, u32 slot, struct raftbl
 {
 	if (m->type == RAFTBLK_MSG_PROGRESS && !raftblk_replica_forwards(rep))
 		return;
+	if (m->type == RAFTBLK_MSG_GOT && rep->lend.any && !rep->fault &&
+	    raftblk_lend_got(rep, slot, m))
+		return;
 	raftblk_ini_receive(&rep->ini, m);
 	if (m->type == RAFTBLK_MSG_PROGRESS && !rep->fault)
 		raft_commit_told(&rep->raft, m);

@@ -75,6 +75,7 @@ void raftblk_near_step(struct raftblk_replica *rep)
 	if (rep->verify.state != RAFTBLK_VERIFY_OFF)
 		return;
 	if (slot < 0 || r->peer[slot].id == r->id || !owner_is_busy(rep) ||
+	    r->peer[slot].disk_slow ||
 	    !would_stay(rep, &r->config.member[slot]) || !raft_transfer_due(r, rep->now) ||
 	    r->peer[slot].counted + RAFT_HAND_OVER_LAG < r->commit ||
 	    raft_transfer(r, rep->now, r->peer[slot].id))

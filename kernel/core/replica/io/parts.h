@@ -130,6 +130,55 @@ struct raftblk_queue {
 };
 
 /**
+ * struct raftblk_round - leader: the writes that it has last appended together
+ * @writes: how many were appended at @began_at; 0: the round has ended
+ * @expected, @until: the next round waits for so many writes, but no longer than until then
+ */
+struct raftblk_round {
+	u64 began_at;
+	u32 writes;
+	u32 expected;
+	u64 until;
+};
+
+/**
+ * struct raftblk_slow - is this member's disk far slower than the others?
+ * @looked_at: when the last span ended
+ * @held_ns: leader: for how long in this span its disk has held most writes up, before @held_at
+ * @held_at: 0, or it has done so since then
+ * @held: it has done so for most of the last span
+ * @spare: in the last span, apply could have done twice as much
+ * @handed_at: 0, or when this member last gave up leadership because of its disk
+ * @until: it does not want leadership before this time
+ * @doublings: how often the time without leadership has been doubled
+ */
+struct raftblk_slow {
+	u64 looked_at;
+	u64 held_ns;
+	u64 held_at;
+	bool held;
+	bool spare;
+	u64 handed_at;
+	u64 until;
+	u32 doublings;
+};
+
+/**
+ * struct raftblk_lending - leader: reads that followers do for it; see also struct raftblk_borrower
+ * @own_ns: how long small reads from the own disk have taken lately
+ * @in_row: how many reads were lent since one of those ended
+ * @offered: a follower has offered to read, and might be faster
+ * @any: a read may be lent; @unsent: its GET may not be sent yet
+ */
+struct raftblk_lending {
+	u64 own_ns;
+	u32 in_row;
+	bool offered;
+	bool any;
+	bool unsent;
+};
+
+/**
  * struct raftblk_served - a read for another machine
  * @data: its buffer; NULL: the place is free
  * @ctx, @token: from the GET

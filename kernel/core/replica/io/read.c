@@ -110,7 +110,7 @@ static void read_plan(struct raftblk_replica *rep, struct raftblk_req *req)
 	 * sent to the disk cannot end before the disk answers, because until then the disk may
 	 * write into the reader's pages.
 	 */
-	if (rep->raft.stuck.disk)
+	if (rep->raft.stuck.disk || (req->term && raftblk_lend(rep, req)))
 		return;
 	/*
 	 * If the volume has just grown, wait until the RESIZE entry is applied.  A checkpoint has
@@ -188,6 +188,8 @@ static void read_step_lead(struct raftblk_replica *rep, struct raftblk_req *req,
 {
 	struct raft *r = &rep->raft;
 
+	if (req->state == RAFTBLK_REQ_LENT)
+		return;
 	if (req->term != r->term) {
 		raftblk_read_restart(&rep->ini, req);
 		req->term = r->term;
@@ -239,10 +241,17 @@ static bool remote_wanted(const struct raftblk_replica *rep)
 	return false;
 }
 
+/* A read for another machine cannot be passed on, so it needs this disk, however slow that is. */
+static bool spares_slow_disk(const struct raftblk_replica *rep)
+{
+	return raftblk_disk_is_slow(rep) && raftblk_replica_forwards(rep) && rep->raft.leader &&
+	       !rep->served.nr;
+}
+
 /* Decide whether another member reads for this one. */
 static bool reads_are_remote(struct raftblk_replica *rep)
 {
-	bool remote = raftblk_copy_is_unfit(rep) ||
+	bool remote = raftblk_copy_is_unfit(rep) || spares_slow_disk(rep) ||
 		      (!rep->raft.leader && raftblk_helper_slot(&rep->ini) >= 0);
 
 	if (likely(!remote && !rep->ini.read.remote))
@@ -259,6 +268,8 @@ void raftblk_replica_reads_step(struct raftblk_replica *rep)
 	u64 fresh = 0;
 
 	rep->read.needs_apply = false;
+	if (rep->lend.any)
+		raftblk_lend_step(rep);
 	if (!leads && rep->served.nr && !raftblk_follower_serves(rep))
 		raftblk_served_drop(rep);
 	if ((!leads || rep->ini.read.remote) && reads_are_remote(rep))
@@ -308,6 +319,7 @@ bool raftblk_replica_read_next(struct raftblk_replica *rep, struct raftblk_actio
 			continue;
 		}
 		req->state = RAFTBLK_REQ_READING;
+		req->sent_at = rep->now;
 		list_move_tail(&req->link, &rep->ini.read.reading);
 		a->type = RAFTBLK_ACT_READ;
 		a->req = req;
@@ -341,6 +353,7 @@ void raftblk_replica_read_done(struct raftblk_replica *rep, u64 now, struct raft
 {
 	raftblk_disk_ended(rep, now, RAFTBLK_ACT_READ);
 	raftblk_serve_io_ended(rep);
+	raftblk_lend_own_read_ended(rep, req);
 	if (req->peer && (raftblk_replica_halted(rep) || rep->raft.removed || status == -ENOMEM)) {
 		raftblk_req_end(&rep->ini, req, -EAGAIN);
 	} else if (!req->peer && rep->ini.move.done) {
@@ -394,6 +407,7 @@ void raftblk_replica_gate(const struct raftblk_replica *rep, struct raftblk_read
 	gate->clean = gate->until && rep->followed >= r->commit &&
 		      rep->applied.volume_sectors == rep->ini.size && !gate_is_watched(rep) &&
 		      !raftblk_lost_is_stale(rep);
+	gate->lend = gate->clean ? raftblk_lend_room(rep) : 0;
 }
 
 /* ---- asking for the commit index ---- */

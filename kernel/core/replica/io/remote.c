@@ -38,6 +38,17 @@ static bool may_serve(const struct raftblk_replica *rep, const struct raftblk_ms
 	return raftblk_follower_serves(rep) && raftblk_range_fits(rep, m->get.sector, m->get.nsect);
 }
 
+/* If the leader lends a read, it names the entry that the read has to wait for, as in a READ_RESP. */
+static void take_index(struct raftblk_replica *rep, struct raftblk_req *req, struct raftblk_msg *m)
+{
+	if (!m->get.commit || m->from != rep->raft.leader || m->term != rep->raft.term)
+		return;
+	m->index = m->get.commit;
+	raft_commit_told(&rep->raft, m);
+	req->index = m->get.commit;
+	req->round = ++rep->ini.ctx;
+}
+
 void raftblk_receive_get(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
 	struct raftblk_served *s, *place = NULL;
@@ -70,6 +81,7 @@ void raftblk_receive_get(struct raftblk_replica *rep, u32 slot, struct raftblk_m
 		.ended = &rep->served.ended,
 		.state = RAFTBLK_REQ_WAITING,
 	};
+	take_index(rep, &place->req, m);
 	rep->ops.get(place->data);
 	list_add_tail(&place->req.link, &rep->ini.read.waiting);
 }

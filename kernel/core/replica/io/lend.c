@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The leader lends reads to followers, while they answer faster than its own disk.
+ *
+ * The leader has confirmed its lead after the read began, and its GET names its commit index.  So
+ * the GET says what a READ_RESP would, and the follower reads as soon as it knows that entry to be
+ * committed (remote.c).  See "Lent reads" in Documentation/internals/speed.md.
+ */
+#include "io.h"
+
+#define SHARE_UNIT	4	/* a share grows or shrinks by this part of a read */
+#define SHARE_MAX	(32 * SHARE_UNIT)
+#define OWN_EVERY	32	/* at least one read in so many shows how fast the own disk is */
+#define TRIAL_TIMES	256	/* a slow answer is followed by a pause that is so much longer */
+#define TRIAL_PAUSE_MAX	8	/* in election times */
+
+/* ---- how many reads each follower gets ---- */
+
+/* Does the link alone take less than half as long as the own disk? */
+static bool is_near(const struct raftblk_replica *rep, const struct raftblk_borrower *b)
+{
+	return 2 * b->trip_ns < rep->lend.own_ns;
+}
+
+/* A follower without a share gets one read on trial.  That read may be late, so trials are rare. */
+static bool is_worth_a_trial(const struct raftblk_replica *rep, const struct raftblk_borrower *b)
+{
+	u64 pause = min(TRIAL_TIMES * b->answer_ns, TRIAL_PAUSE_MAX * rep->raft.params.election_ns);
+
+	return is_near(rep, b) &&
+	       (b->answer_ns < rep->lend.own_ns || rep->now >= b->answered_at + pause);
+}
+
+/* How many more reads may the member in @slot get now? */
+static u32 room_of(const struct raftblk_replica *rep, u32 slot)
+{
+	const struct raftblk_borrower *b = &rep->owed[slot].borrower;
+	const struct raft_peer *p = &rep->raft.peer[slot];
+	u32 most = b->share / SHARE_UNIT;
+
+	if (!b->serves || (!most && !is_worth_a_trial(rep, b)) || !raftblk_follows_closely(rep, p) ||
+	    p->match + RAFT_HAND_OVER_LAG < rep->raft.commit)
+		return 0;
+	most = max(most, 1U);
+	return most - min(most, b->reads);
+}
+
+/* Shards use all disks anyway.  If verify has found a difference, a follower may have wrong data. */
+static bool may_lend(const struct raftblk_replica *rep)
+{
+	return rep->lend.offered && !rep->super.shard && rep->verify.differ == rep->verify.mended &&
+	       raft_lease_valid(&rep->raft, rep->now);
+}
+
+u32 raftblk_lend_room(const struct raftblk_replica *rep)
+{
+	u32 i, room = 0;
+
+	if (!may_lend(rep))
+		return 0;
+	for (i = 0; i < rep->raft.config.nr; i++)
+		room += room_of(rep, i);
+	return room;
+}
+
+/* The share grows only while it is in use. */
+static void share_follows(struct raftblk_replica *rep, struct raftblk_borrower *b, u64 ns)
+{
+	b->answer_ns = ns;
+	b->answered_at = rep->now;
+	if (ns >= rep->lend.own_ns)
+		b->share -= !!b->share;
+	else if (b->share < min_t(u32, (b->reads + 1) * SHARE_UNIT, SHARE_MAX))
+		b->share = max_t(u32, b->share + 1, SHARE_UNIT);
+}
+
+static void share_ends(struct raftblk_replica *rep, struct raftblk_borrower *b)
+{
+	b->share = 0;
+	b->answer_ns = 2 * max(rep->lend.own_ns, rep->raft.params.heartbeat_ns);
+	b->answered_at = rep->now;
+}
+
+void raftblk_replica_direct_reads_took(struct raftblk_replica *rep, u64 ns)
+{
+	rep->lend.own_ns = ns;
+	rep->lend.in_row = 0;
+}
+
+void raftblk_lend_own_read_ended(struct raftblk_replica *rep, const struct raftblk_req *req)
+{
+	if (req->nsect > rep->params.lend_sectors || req->nr_segments != 1 ||
+	    req->segment[0].payload || req->segment[0].zero)
+		return;
+	rep->lend.own_ns = raftblk_read_mean(rep->lend.own_ns, rep->now - req->sent_at);
+	rep->lend.in_row = 0;
+}
+
+/* ---- lending ---- */
+
+/* A read that has committed entries to overlay gets some of its data from memory. */
+static bool is_worth_lending(const struct raftblk_replica *rep, const struct raftblk_req *req)
+{
+	if (req->borrower || req->nr_segments || req->nsect > rep->params.lend_sectors ||
+	    raftblk_replica_is_pending(rep, req->sector, req->nsect))
+		return false;
+	return rep->lend.in_row < OWN_EVERY || rep->disk.reads.busy || rep->disk.direct.busy ||
+	       !list_empty(&rep->ini.read.planned);
+}
+
+bool raftblk_lend(struct raftblk_replica *rep, struct raftblk_req *req)
+{
+	u32 i, room, most = 0, slot = 0;
+
+	if (!may_lend(rep) || !is_worth_lending(rep, req))
+		return false;
+	for (i = 0; i < rep->raft.config.nr; i++) {
+		room = rep->raft.peer[i].id == req->peer ? 0 : room_of(rep, i);
+		if (room > most) {
+			most = room;
+			slot = i;
+		}
+	}
+	if (!most)
+		return false;
+	req->state = RAFTBLK_REQ_LENT;
+	req->borrower = rep->raft.peer[slot].id;
+	req->round = 0;
+	req->sent_at = rep->now;
+	rep->owed[slot].borrower.reads++;
+	rep->lend.in_row++;
+	rep->lend.any = true;
+	rep->lend.unsent = true;
+	raftblk_remind(rep, rep->now + rep->raft.params.heartbeat_ns);
+	return true;
+}
+
+/* A read is lent only once, so no follower delays it for longer than a heartbeat. */
+void raftblk_lend_step(struct raftblk_replica *rep)
+{
+	const struct raft *r = &rep->raft;
+	struct raftblk_req *req;
+	int slot;
+	u32 i;
+
+	rep->lend.any = false;
+	for (i = 0; i < r->config.nr; i++)
+		rep->owed[i].borrower.reads = 0;
+	list_for_each_entry(req, &rep->ini.read.waiting, link) {
+		if (req->state != RAFTBLK_REQ_LENT)
+			continue;
+		slot = raftblk_config_find(&r->config, req->borrower);
+		if (slot < 0 || req->term != r->term || !raft_leads(r)) {
+			raftblk_read_restart(&rep->ini, req);
+		} else if (raftblk_due(rep, req->sent_at + r->params.heartbeat_ns)) {
+			share_ends(rep, &rep->owed[slot].borrower);
+			raftblk_read_restart(&rep->ini, req);
+		} else {
+			rep->owed[slot].borrower.reads++;
+			rep->lend.any = true;
+		}
+	}
+}
+
+/* ---- messages ---- */
+
+bool raftblk_lend_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m)
+{
+	struct raftblk_req *req;
+
+	rep->lend.unsent = false;
+	list_for_each_entry(req, &rep->ini.read.waiting, link) {
+		if (req->state != RAFTBLK_REQ_LENT || req->round)
+			continue;
+		rep->lend.unsent = true;
+		if (!raftblk_user_is_ready(rep, ready, req->borrower, RAFTBLK_CONN_CONTROL))
+			continue;
+		req->round = ++rep->ini.ctx;
+		raftblk_replica_msg_to(rep, m, RAFTBLK_MSG_GET, req->borrower);
+		m->ctx = req->round;
+		m->get.sector = req->sector;
+		m->get.nsect = req->nsect;
+		m->get.commit = rep->raft.commit;
+		return true;
+	}
+	return false;
+}
+
+/* As after a read from the own disk, this member still has to lead, and to have its rights. */
+static bool answer_counts(const struct raftblk_replica *rep, const struct raftblk_req *req)
+{
+	return req->term == rep->raft.term && raft_lease_valid(&rep->raft, rep->now) &&
+	       (req->peer || (!raftblk_ban_is_committed(rep, rep->raft.id) && !rep->ini.move.wanted));
+}
+
+/* The memory of the message is not kept for another machine, whose link may be slow. */
+static void deliver(struct raftblk_replica *rep, struct raftblk_req *req, struct raftblk_msg *m)
+{
+	u32 at;
+
+	for (at = 0; req->peer && at < m->bytes; at += RAFTBLK_MAP_BYTES)
+		memcpy(rep->ops.map(req->payload, at), rep->ops.map(m->payload, at),
+		       min_t(u32, m->bytes - at, RAFTBLK_MAP_BYTES));
+	raftblk_req_end(&rep->ini, req, 0);
+	if (req->peer)
+		return;
+	req->payload = m->payload;
+	m->payload = NULL;
+}
+
+bool raftblk_lend_got(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
+{
+	struct raftblk_req *req;
+
+	if (!m->ctx || slot >= rep->raft.config.nr)
+		return false;
+	list_for_each_entry(req, &rep->ini.read.waiting, link) {
+		if (req->state != RAFTBLK_REQ_LENT || req->round != m->ctx || req->borrower != m->from)
+			continue;
+		if (m->status || m->get.sector != req->sector || m->bytes != req->nsect * 512) {
+			share_ends(rep, &rep->owed[slot].borrower);
+			raftblk_read_restart(&rep->ini, req);
+		} else if (answer_counts(rep, req)) {
+			share_follows(rep, &rep->owed[slot].borrower, rep->now - req->sent_at);
+			deliver(rep, req, m);
+		} else {
+			raftblk_read_restart(&rep->ini, req);
+		}
+		return true;
+	}
+	return false;
+}
+
+void raftblk_lend_tell(const struct raftblk_replica *rep, struct raftblk_msg *m)
+{
+	m->ack.serves = rep->params.lend_sectors && raftblk_follower_serves(rep) &&
+			!rep->lost.list.nr && !raftblk_disk_is_slow(rep);
+}
+
+void raftblk_lend_told(struct raftblk_replica *rep, u32 slot, const struct raftblk_msg *m)
+{
+	struct raftblk_borrower *b = &rep->owed[slot].borrower;
+	u32 i;
+
+	b->serves = m->ack.serves;
+	b->trip_ns = rep->now - min(rep->now, m->ack.sent_at);
+	rep->lend.offered = false;
+	for (i = 0; rep->params.lend_sectors && i < rep->raft.config.nr; i++) {
+		b = &rep->owed[i].borrower;
+		rep->lend.offered |= b->serves && (b->share || is_near(rep, b));
+	}
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * One round of writes at a time, on disks that flush for each record.
+ *
+ * Linux runs one flush at a time, so a record that just misses a flush waits for two.  Therefore the
+ * leader appends only when its last writes are committed, and then gives their programs a moment to
+ * send the next ones.  This only delays writes, and never for much longer than a flush takes.
+ */
+#include "io.h"
+
+#define MANY		8		/* writes in a round that is worth waiting for */
+#define FULL_BYTES	(256U << 10)	/* so much need not wait for more */
+
+/* Return how many writes wait to be appended, or RAFTBLK_RECORD_MAX_ENTRIES if they fill a record. */
+static u32 count_waiting(const struct raftblk_replica *rep)
+{
+	u32 nr = rep->queue.nr, bytes = rep->queue.bytes;
+	const struct raftblk_req *req;
+
+	list_for_each_entry(req, &rep->ini.write.waiting, link) {
+		bytes += req->payload ? req->nsect * 512 : 0;
+		if (++nr >= RAFTBLK_RECORD_MAX_ENTRIES)
+			break;
+	}
+	return bytes >= FULL_BYTES ? RAFTBLK_RECORD_MAX_ENTRIES : nr;
+}
+
+/* Over a long link, the commit comes long after the flush.  Then the flush sets the pace. */
+static bool round_has_ended(struct raftblk_replica *rep, u64 flush_ns)
+{
+	return rep->raft.commit == rep->log.last ||
+	       raftblk_due(rep, rep->round.began_at + flush_ns + flush_ns / 4);
+}
+
+bool raftblk_round_waits(struct raftblk_replica *rep)
+{
+	u64 flush_ns = min(rep->timing.flush_ns, rep->raft.params.heartbeat_ns);
+	struct raftblk_round *r = &rep->round;
+	u32 waiting = count_waiting(rep);
+
+	if (waiting < RAFTBLK_RECORD_MAX_ENTRIES) {
+		if (!round_has_ended(rep, flush_ns))
+			return true;
+		if (r->writes) {
+			r->expected = rep->raft.commit == rep->log.last ? r->writes + waiting : 0;
+			r->until = rep->now + flush_ns / 8;
+			r->writes = 0;
+		}
+		/* Writes that another leader has cut are not counted, and may be there. */
+		if (!waiting)
+			return false;
+		if (r->expected >= MANY && waiting < r->expected && !raftblk_due(rep, r->until))
+			return true;
+	}
+	*r = (struct raftblk_round){ .began_at = rep->now, .writes = waiting };
+	return false;
+}

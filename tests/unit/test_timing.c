@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: GPL-2.0
+/* A member finds out from the times of its writes what its disk needs. */
+#include "timed.h"
+
+#define WRITE	RAFTBLK_OP_WRITE
+
+/* As the module has them, but the ring is small. */
+static void on_thin(struct raftblk_replica_params *p)
+{
+	p->thin_sectors = 64;
+	p->clear_sectors = 1024;
+	p->slice_bytes = 64 << 10;
+	p->round_ns = MS;
+}
+
+static void without_fua(struct raftblk_replica_params *p)
+{
+	p->round_ns = MS;
+}
+
+/* Return the commits of W1's thin pool for 100 writes, in the steady state. */
+static u32 commits_of_100(void)
+{
+	u32 writes;
+
+	timed_load(W1, WRITE, 1, 2000);
+	timed_disk[1].commits = 0;
+	writes = timed_load(W1, WRITE, 1, 2000);
+	return timed_disk[1].commits * 100 / writes;
+}
+
+REPLICA_TEST(slices, "while apply makes the thin pool commit, it writes in slices")
+{
+	timed_start((struct timed_disk){ .write = 1, .commit = 10 }, on_thin);
+	check(commits_of_100() <= 15);
+}
+
+REPLICA_TEST(no_slices, "overwrites of a thin volume go one by one, also after new chunks")
+{
+	u32 before;
+
+	timed_start((struct timed_disk){ .write = 2, .commit = 10 }, on_thin);
+	commits_of_100();
+	for_each_world(w)
+		timed_disk[w->id].commit = 0;
+	timed_load(W1, WRITE, 1, 1000);
+	for (u32 i = 0; i < 200; i++) {
+		before = W1->count[RAFTBLK_ACT_APPLY];
+		timed_load(W1, WRITE, 1, 1);
+		check(W1->count[RAFTBLK_ACT_APPLY] - before <= 2);
+	}
+}
+
+REPLICA_TEST(ring_new, "a new ring on a thin volume gets its chunks in large steps")
+{
+	timed_start((struct timed_disk){ .write = 1, .chunk = 10 }, on_thin);
+	check(commits_of_100() <= 2);
+	check(W1->rep.timing.cleared_pos > W_RING_SECTORS);
+}
+
+REPLICA_TEST(ring_old, "a ring that has its chunks gets no zeros")
+{
+	timed_start((struct timed_disk){ .write = 1 }, on_thin);
+	commits_of_100();
+	check(!W1->rep.timing.cleared_pos);
+}
+
+REPLICA_TEST(whole_chunks, "adjacent entries on a thin volume start together, chunk by chunk")
+{
+	u32 before, nr, chunks = 0;
+
+	timed_start((struct timed_disk){ .write = 1 }, on_thin);
+	for (u32 i = 0; i < 400; i++) {
+		struct raftblk_req *req;
+
+		before = W1->count[RAFTBLK_ACT_APPLY];
+		req = submit(W1, WRITE, i * 8 % W_VOLUME, 8, i);
+		timed_pass(1);
+		ended(req, 0);
+		nr = W1->count[RAFTBLK_ACT_APPLY] - before;
+		chunks += nr % 8 ? 0 : nr / 8;
+	}
+	/* A batch has at most eight chunks, and the first and the last may be partial. */
+	check(chunks > 30 && chunks * 8 >= W1->count[RAFTBLK_ACT_APPLY] * 6 / 8);
+}
+
+/* Return how many writes share a flush of W1's disk, in the steady state. */
+static u32 writes_of_flush(u32 depth)
+{
+	u32 writes;
+
+	timed_load(W1, WRITE, depth, 3000);
+	timed_disk[1].flushes = 0;
+	writes = timed_load(W1, WRITE, depth, 1000);
+	return writes / timed_disk[1].flushes;
+}
+
+REPLICA_TEST(rounds, "on a disk without FUA, all writes of a deep queue share one flush")
+{
+	timed_start((struct timed_disk){ .write = 1, .flush = 20 }, without_fua);
+	check(writes_of_flush(32) >= 30);
+}
+
+REPLICA_TEST(rounds_single, "there, a single write waits for nothing but its flush")
+{
+	timed_start((struct timed_disk){ .write = 1, .flush = 20 }, without_fua);
+	writes_of_flush(32);
+	timed_load(W1, WRITE, 1, 100);
+	timed_load(W1, WRITE, 1, 1000);
+	check(W1->rep.timing.flush_ns && timed_longest_ms == 21);
+}
+
+REPLICA_TEST(rounds_own_flush, "a round does not wait for the flush of the leader's own disk")
+{
+	timed_start((struct timed_disk){ .write = 1, .flush = 10 }, without_fua);
+	timed_disk[1].flush = 80;
+	timed_load(W1, WRITE, 4, 3000);
+	timed_load(W1, WRITE, 4, 1000);
+	check(W1->rep.timing.flush_ns && timed_longest_ms < 30);
+}
+
+REPLICA_TEST(no_rounds, "a thin volume on a disk that needs no flush has no rounds")
+{
+	timed_start((struct timed_disk){ .serve = 1, .write = 2 }, on_thin);
+	for (u32 i = 0; i < 20; i++) {
+		timed_load(W1, WRITE, i % 2 ? 32 : 1, 200);
+		check(!W1->rep.timing.flush_ns);
+	}
+}
