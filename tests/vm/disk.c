@@ -19,6 +19,8 @@
  * dirty		"ok N": sectors not flushed
  * delay US		every request takes that much longer
  * model US...		requests take the time of a real disk; the numbers are struct model
+ * watch OFF		count the writes to that byte from now on
+ * watched		"ok N": that count
  * stall, go		requests wait, or go on
  * fail OFF LEN rwf	reads, writes, flushes (letters) of that range fail
  * hits			"ok N": requests that fail and tear have hit
@@ -106,6 +108,8 @@ static struct failure failures[FAILS];
 static int nr_failures;
 static struct tear tear;
 static unsigned int hits;
+static uint64_t watch_offset = UINT64_MAX;
+static unsigned int watched;
 static uint8_t *lost;		/* by sector of 512 bytes */
 
 static uint32_t random_next(void)
@@ -363,8 +367,10 @@ static int request_begin(uint64_t offset, uint64_t len, char kind)
 		nbdkit_set_error(EIO);
 		return -1;
 	}
-	if (kind == 'w')
+	if (kind == 'w') {
 		sectors_set(offset, len, false);
+		watched += offset <= watch_offset && watch_offset < offset + len;
+	}
 	return 0;
 }
 
@@ -493,6 +499,11 @@ static void command(char *line, char *reply, size_t size)
 			  &m.read_per_kib, &m.scattered) == 7) {
 		model = m;
 		server_free_us = 0;
+	} else if (!strcmp(line, "watched")) {
+		snprintf(reply, size, "ok %u\n", watched);
+	} else if (sscanf(line, "watch %llu", &a) == 1) {
+		watch_offset = a;
+		watched = 0;
 	} else if (!strcmp(line, "stall")) {
 		stalled = true;
 	} else if (!strcmp(line, "go")) {

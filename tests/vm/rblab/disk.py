@@ -111,6 +111,13 @@ class Disk:
         """Requests take the time of a real disk.  times: struct model of disk.c"""
         self.ask('model ' + ' '.join(f'{us:.3f}' for us in times))
 
+    def watch(self, offset: int) -> None:
+        """Count the writes to this byte from now on."""
+        self.ask(f'watch {offset}')
+
+    def watched(self) -> int:
+        return int(self.ask('watched')[0])
+
     def lose(self, offset, length):
         """These bytes, whole sectors, cannot be read until they are written."""
         self.ask(f'lose {offset} {length}')
