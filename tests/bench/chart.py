@@ -15,7 +15,7 @@ PERCENTILES = {'50': 'p50_us', '90': 'p90_us', '95': 'p95_us', '99': 'p99_us', '
 LEFT, TOP, HEIGHT = 70, 96, 300
 STEP, GAP = 54, 24          # from one percentile to the next, and between two panels
 WIDTH = STEP * len(PERCENTILES)
-BARS_LEFT, BARS_WIDTH, BAR = 350, 330, 13      # where bars begin; the longest one; their height
+BARS_LEFT, BARS_WIDTH, BAR = 400, 330, 13      # where bars begin; the longest one; their height
 
 # Colours that can be told apart without seeing red or green; lighter ones on a dark page.
 STYLE = '''
@@ -33,6 +33,7 @@ text { font: 12px sans-serif; fill: #1f2328 }
 .pooled3 { color: #a40e26 }
 .md-wg { color: #6c4400 }
 .drbd { color: #d15704 }
+.drbd-thin { color: #1b7c83 }
 .md { color: #bf8700 }
 .bare { color: #6e7781 }
 @media (prefers-color-scheme: dark) {
@@ -47,6 +48,7 @@ text { fill: #f0f6fc }
 .pooled3 { color: #ff7b72 }
 .md-wg { color: #b08a3e }
 .drbd { color: #ff9d4d }
+.drbd-thin { color: #7ee787 }
 .md { color: #f2e05a }
 .bare { color: #9198a1 }
 }

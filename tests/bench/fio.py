@@ -13,6 +13,9 @@ COMMON = ['--name=bench', '--direct=1', '--ioengine=libaio', '--thread',
 SLACK = 30          # seconds fio may take beyond its runtime before it counts as stuck
 PERCENTILES = {'p50_us': '50.000000', 'p90_us': '90.000000', 'p95_us': '95.000000',
                'p99_us': '99.000000', 'p999_us': '99.900000'}
+# What a workload needs of a thin volume
+BLANK, SNAPSHOT, NEW_VOLUME = 'blank blocks', 'a snapshot before', 'a new volume'
+SNAPSHOT_UNDER_LOAD = 'a snapshot before each window'
 
 
 class FioError(Exception):
@@ -24,9 +27,12 @@ class Workload:
 
     many    how many times as many requests as usual it takes to count their instructions
     usual   measured also if nobody names it
+    needs   the state of a thin volume that it runs on, if it is about thin pools
+    span    the bytes of a new volume and of its working area, if not the usual ones
     """
 
-    def __init__(self, name, title, options, unit='IOPS', many=1, usual=True):
+    def __init__(self, name, title, options, unit='IOPS', many=1, usual=True, needs='', span=0):
+        self.needs, self.span = needs, span
         self.name, self.title, self.unit, self.many, self.usual = name, title, unit, many, usual
         self.options = [f'--{option}' for option in options.split()]
         self.values = dict(option.split('=') for option in options.split())
@@ -82,10 +88,20 @@ WORKLOADS = [
 USUAL = [one.name for one in WORKLOADS if one.usual]
 # Each of these writes goes to another chunk of a thin pool.
 CHUNK = 64 << 10
-THIN = FIRST_WRITE, AFTER_SNAPSHOT = [
-    Workload(name, title, f'rw=write:{CHUNK - 4096} bs=4k iodepth=32')
-    for name, title in [('first-write', '4 KiB first write, QD 32'),
-                        ('after-snapshot', '4 KiB write after a snapshot, QD 32')]]
+STRIDE = f'rw=write:{CHUNK - 4096} bs=4k'
+STRIDING = [
+    Workload('first-write', '4 KiB first write, QD 32', f'{STRIDE} iodepth=32', needs=BLANK),
+    Workload('first-write-fsync', '4 KiB first write, each with fsync',
+             f'{STRIDE} iodepth=1 fsync=1', needs=BLANK),
+    Workload('after-snapshot', '4 KiB write after a snapshot, QD 32', f'{STRIDE} iodepth=32',
+             needs=SNAPSHOT),
+    Workload('after-snapshot-fsync', '4 KiB write after a snapshot, each with fsync',
+             f'{STRIDE} iodepth=1 fsync=1', needs=SNAPSHOT),
+]
+# In so large a volume, nearly each random write is the first to its chunk.
+THIN = [*STRIDING,
+        Workload('first-write-large', '4 KiB random first write in 250 GiB, QD 32',
+                 'rw=randwrite bs=4k iodepth=32', needs=NEW_VOLUME, span=250 << 30)]
 
 
 def named(name):

@@ -56,7 +56,7 @@ def delay_links(lab, round_trip_ms, later=False):
 class Disk:
     """A disk as its data sheet has it.  0 means no limit.
 
-    flush_ms    if not 0, it has a volatile cache and no FUA, so a durable write needs a flush
+    flush_ms    if not 0, it has a volatile cache, so a durable write takes that much longer
     iops        requests a second
     scattered   random writes of 4 KiB a second, if these are fewer
     """
@@ -68,6 +68,11 @@ class Disk:
     read_mb_s: float = 0
     iops: int = 0
     scattered: int = 0
+
+    @property
+    def cache(self):
+        """As Linux calls it."""
+        return 'write back' if self.flush_ms else 'write through'
 
     def describe(self):
         return ', '.join([f'write {self.write_ms} ms', f'read {self.read_ms} ms',
@@ -82,10 +87,16 @@ class Disk:
         return max(per(1e6, self.scattered) - self.serve_us(4096, self.mb_s), 0)
 
     def model(self, lag=1):
-        """struct model of tests/vm/disk.c.  lag: the latencies are so many times as long"""
-        return [*(ms * 1e3 * lag for ms in (self.write_ms, self.read_ms, self.flush_ms)),
-                per(1e6, self.iops), per(1024, self.mb_s), per(1024, self.read_mb_s),
-                self.scattered_us()]
+        """struct model of tests/vm/disk.c.  lag: everything takes so many times as long"""
+        return [us * lag for us in (
+            *(ms * 1e3 for ms in (self.write_ms, self.read_ms, self.flush_ms)),
+            per(1e6, self.iops), per(1024, self.mb_s), per(1024, self.read_mb_s),
+            self.scattered_us())]
+
+    def write_us(self, workload):
+        """How long one of its writes keeps the disk busy."""
+        return (self.serve_us(workload.bytes, self.mb_s)
+                + self.scattered_us() * (workload.values['rw'] != 'write'))
 
 
 def per(amount, limit):
@@ -98,7 +109,8 @@ class Hardware:
 
     workloads   its usual rows: {workload: how many times slower time passes}
     other_slow  {(workload, system): the same}, for a system that is far faster
-    lags        of the disks of n1, n2 and n3
+    lags        how many times as slow the disks of n1, n2 and n3 are
+    healthy     the name of the same hardware without a slow disk
     """
 
     name: str
@@ -107,12 +119,25 @@ class Hardware:
     workloads: dict
     other_slow: dict = dataclasses.field(default_factory=dict)
     lags: tuple = (1, 1, 1)
+    healthy: str = ''
 
     def describe(self):
         return '; '.join([self.disk.describe(),
-                          *(f'{lag} times as long on n{number}'
+                          *(f'{lag} times as slow on n{number}'
                             for number, lag in enumerate(self.lags, 1) if lag > 1),
                           f'round trip {self.round_trip_ms} ms'])
+
+    def with_slow_disk(self, whose, number, workloads):
+        """The same, but the disk of machine @number is ten times as slow."""
+        return dataclasses.replace(
+            self, name=f'{self.name}-slow-{whose}', healthy=self.name, other_slow={},
+            workloads={name: self.workloads[name] for name in workloads},
+            lags=tuple(10 if one == number else 1 for one in (1, 2, 3)))
+
+    @property
+    def slow_machine(self):
+        """The number of the machine with a slow disk, or 0."""
+        return self.lags.index(max(self.lags)) + 1 if max(self.lags) > 1 else 0
 
     # -- in the lab --
 
@@ -122,16 +147,17 @@ class Hardware:
         return self.round_trip_ms if self.round_trip_ms > FAR_MS else 0
 
     def slow(self, workload, system):
+        if self.healthy and workload not in self.workloads:
+            return KINDS[self.healthy].slow(workload, system)
         return (self.other_slow.get((workload, system)) or self.workloads.get(workload)
                 or max(self.workloads.values()))
 
     @contextlib.contextmanager
     def cache(self, lab, place):
-        """Outside, the disks at this place have a volatile cache."""
+        """Outside, the disks at this place have a volatile cache.  Start the system inside."""
         with contextlib.ExitStack() as undo:
-            if not self.disk.flush_ms:
-                set_cache(lab, place, 'write through')
-                undo.callback(set_cache, lab, place, 'write back')
+            set_cache(lab, place, self.disk.cache)
+            undo.callback(set_cache, lab, place, 'write back')
             yield
 
     @contextlib.contextmanager
@@ -164,38 +190,53 @@ class Hardware:
         """The best speed of a system that writes in place and waits for two copies, or None.
 
         It is the lesser of two: the requests in flight over the least time of one, and what the
-        disks can serve.  Each disk gets all writes, and a third of the reads.
+        disks can serve.  Each disk gets all writes, and its share of the reads.
         """
         if not workload.is_raw:
             return None
         disk, writes, reads = self.disk, workload.writes, 1 - workload.writes
         ms = reads * self.read_ms() + writes * self.write_ms('fsync' in workload.values)
-        write_us = (disk.serve_us(workload.bytes, disk.mb_s)
-                    + disk.scattered_us() * (workload.values['rw'] != 'write'))
-        serve_us = writes * write_us + reads * disk.serve_us(workload.bytes, disk.read_mb_s) / 3
+        read_us = disk.serve_us(workload.bytes, disk.read_mb_s) / sum(1 / lag for lag in self.lags)
+        serve_us = writes * disk.write_us(workload) + reads * read_us
         return 1e6 / max(ms * 1e3 / workload.depth, serve_us) * workload.scale
+
+    def overloads(self, workload):
+        """Do more writes come at the best speed than the slow disk can take?"""
+        if not self.slow_machine or not workload.is_raw:
+            return False
+        writes = self.limit(workload) / workload.scale * workload.writes
+        return writes * self.disk.write_us(workload) * max(self.lags) > 1e6
 
 
 SSD = Disk(0.4, 1.6, mb_s=175, read_mb_s=325, iops=45_000, scattered=10_000)   # 1/20 of an NVMe
 CLOUD = Disk(0.7, 0.6, mb_s=131, read_mb_s=131, iops=3000)
 SLOW_DISK = Disk(5, 5, 5, mb_s=6, read_mb_s=6)
 ONE_AT_A_TIME = 'randwrite-qd1', 'write-fsync', 'ext4-append', 'pgbench'
+THIN_FSYNC = 'first-write-fsync', 'after-snapshot-fsync'
+BESIDE_SLOW_DISK = 'write-fsync', 'randwrite-qd32'
+ON_SSD = Hardware(
+    'ssd', SSD, 1,
+    {**dict.fromkeys([*ONE_AT_A_TIME, 'pgbench-new', 'pgbench-snapshots'], 48),
+     **dict.fromkeys(THIN_FSYNC, 32),
+     'seqwrite-1m': 48, 'randwrite-qd32': 52, 'mixed-qd32': 64, 'randread-qd32': 96,
+     'first-write': 12, 'after-snapshot': 10, 'first-write-large': 16},
+    {('mixed-qd32', 'md'): 96, ('randwrite-qd32', 'md'): 72})
+ON_CLOUD = Hardware(
+    'cloud', CLOUD, 0.3,
+    {**dict.fromkeys(ONE_AT_A_TIME, 64), 'seqwrite-1m': 36, 'randwrite-qd32': 16,
+     'mixed-qd32': 28, 'randread-qd32': 48, 'rejoin': 24},
+    {('randwrite-qd32', 'md'): 22})
+ON_DESKTOP = Hardware(
+    'desktop', dataclasses.replace(SSD, flush_ms=20), 1,
+    {**dict.fromkeys(['randwrite-qd1', *THIN_FSYNC], 4), 'ext4-append': 6, 'randwrite-qd32': 10},
+    {('randwrite-qd1', 'md'): 48, ('randwrite-qd1', 'cached3'): 48, ('randwrite-qd32', 'md'): 72})
 ALL = [
-    Hardware('ssd', SSD, 1,
-             {**dict.fromkeys(ONE_AT_A_TIME, 48), 'seqwrite-1m': 48, 'randwrite-qd32': 52,
-              'mixed-qd32': 36, 'first-write': 12, 'after-snapshot': 10},
-             {('mixed-qd32', 'md'): 96, ('randwrite-qd32', 'md'): 72}),
-    Hardware('cloud', CLOUD, 0.3,
-             {**dict.fromkeys(ONE_AT_A_TIME, 64), 'seqwrite-1m': 36, 'randwrite-qd32': 16,
-              'mixed-qd32': 11, 'rejoin': 24},
-             {('mixed-qd32', 'md'): 28, ('randwrite-qd32', 'md'): 22}),
-    Hardware('desktop', dataclasses.replace(SSD, flush_ms=20), 1,
-             {'randwrite-qd1': 4, 'ext4-append': 6, 'randwrite-qd32': 5},
-             {('randwrite-qd1', 'md'): 48, ('randwrite-qd1', 'cached3'): 48,
-              ('randwrite-qd32', 'md'): 72}),
-    # DRBD has no third machine.
-    Hardware('slow-follower', SLOW_DISK, 5, {'write-fsync': 4}, lags=(1, 10, 1)),
-    Hardware('slow-own', SLOW_DISK, 5, {'write-fsync': 4}, lags=(10, 1, 1)),
+    ON_SSD, ON_CLOUD, ON_DESKTOP,
+    # DRBD has no third machine, so the slow follower is n2.
+    ON_SSD.with_slow_disk('follower', 2, BESIDE_SLOW_DISK),
+    ON_CLOUD.with_slow_disk('follower', 2, BESIDE_SLOW_DISK),
+    ON_SSD.with_slow_disk('own', 1, BESIDE_SLOW_DISK),
+    ON_CLOUD.with_slow_disk('own', 1, [*BESIDE_SLOW_DISK, 'randread-qd32']),
     Hardware('far', Disk(1, 1, 1), 50, {'randwrite-qd32': 6, 'seqwrite-1m': 40}),
 ]
 # These are like no real disk, so they run only if they are named.

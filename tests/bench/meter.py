@@ -79,16 +79,18 @@ def disk_work(node, place):
     stats = next(one['stats'] for one in node.monitor('query-blockstats')
                  if one.get('node-name') == node.disks[place].serial)
     return {'read': stats['rd_bytes'], 'written': stats['wr_bytes'],
-            'flushes': stats['flush_operations']}
+            'flushes': stats['flush_operations'], 'commits': node.disks[place].watched()}
 
 
 class Window:
-    """The time that counts, as a context.  It watches one disk of one machine."""
+    """The time that counts, as a context.  It watches one disk of one machine.
 
-    def __init__(self, gauge, node, place):
-        self.gauge, self.node, self.place = gauge, node, place
-        self.slow = node.lab.about['slow']
-        self.begin = self.end = self.before = self.after = None
+    has_pool: the disk counts the commits of a thin pool
+    """
+
+    def __init__(self, gauge, node, place, has_pool=False):
+        self.gauge, self.node, self.place, self.has_pool = gauge, node, place, has_pool
+        self.slow = self.begin = self.end = self.before = self.after = None
 
     def counters(self):
         lab = self.node.lab
@@ -97,6 +99,7 @@ class Window:
                 'host': {'seconds': time.monotonic(), 'spare': spare_seconds(lab)}}
 
     def __enter__(self):
+        self.slow = self.node.lab.about['slow']
         self.begin, self.before = self.gauge.read(), self.counters()
         return self
 
@@ -114,4 +117,5 @@ class Window:
                 'others': 100 * max(1 - host['spare'] / host['seconds'] / os.cpu_count(), 0),
                 'disk_per_byte': disk['written'] / written if written else None,
                 'read_per_byte': disk['read'] / written if written else None,
-                'flushes': disk['flushes'] / requests}
+                'flushes': disk['flushes'] / requests,
+                'commits': disk['commits'] / requests if self.has_pool else None}

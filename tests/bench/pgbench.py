@@ -20,7 +20,13 @@ import hardware
 
 DISK = 'system'
 MEMORY = 192            # MB that the machines need for this
-WORKLOAD = fio.Workload('pgbench', 'pgbench, simple-update, 4 clients', 'iodepth=4', 'TPS')
+WORKLOADS = [
+    fio.Workload('pgbench', 'pgbench, simple-update, 4 clients', 'iodepth=4', 'TPS'),
+    fio.Workload('pgbench-new', 'pgbench on a new volume', 'iodepth=4', 'TPS',
+                 needs=fio.NEW_VOLUME),
+    fio.Workload('pgbench-snapshots', 'pgbench with snapshots', 'iodepth=4', 'TPS',
+                 needs=fio.SNAPSHOT_UNDER_LOAD),
+]
 
 ROOT = '/postgres'
 INSIDE = ['chroot', ROOT, 'setpriv', '--reuid=nobody', '--regid=nogroup', '--clear-groups', 'env',

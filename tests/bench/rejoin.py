@@ -33,7 +33,7 @@ def measure(system, place, row, size, offset):
     away.raftblk('down', system.name, timeout=120)
     miss(system, system.device(), size, offset)
     lab.wait(lambda: system.level(system.members[:-1]), 120, 'the others to apply all')
-    with row.hardware.cache(lab, place), meter.Gauge(away, system.lower) as gauge:
+    with meter.Gauge(away, system.lower) as gauge:
         coming = away.spawn(['raftblk', 'up', system.lower])
         gauge.wait(lambda now: now.written > BEGUN * WORKLOAD.bytes or coming.rc, 'the catch-up')
         if coming.rc:

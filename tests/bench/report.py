@@ -3,27 +3,31 @@
 
 import statistics
 
-RATIOS = [('encrypted3', 'md'), ('encrypted3', 'drbd'), ('cached3', 'md'),
+RATIOS = [('pooled3', 'drbd-thin'), ('pooled3', 'md'),
+          ('encrypted3', 'md'), ('encrypted3', 'drbd'), ('cached3', 'md'),
           ('raftblk3', 'md'), ('encrypted3', 'md-wg'),
           ('shards3', 'encrypted3'), ('pooled3', 'encrypted3'), ('raftblk3', 'drbd'),
           ('raftblk2', 'drbd'), ('raftblk3', 'bare'), ('drbd', 'bare')]
 HEADINGS = {
     'rate': 'Speed (IOPS; sequential writes in MB/s; pgbench in transactions a second)',
+    'healthy': 'Speed with one slow disk : speed without',
     'busy': 'The busiest processor, % of the time; far above 50, the emulator is a limit',
     'others': "Other work on the host, % of its processors' time",
     'slow': 'How many times slower time passed in the machines',
     'p50_us': 'Latency, median, µs',
     'p99_us': 'Latency, 99th percentile, µs',
     'tail': 'Latency, 99th percentile : median',
-    'disk_per_byte': 'Bytes written to the disk of n1 per byte',
-    'read_per_byte': 'Bytes read from the disk of n1 per byte written',
-    'flushes': 'Flushes of the disk of n1 per request',
+    'disk_per_byte': 'Bytes written to a healthy disk per byte',
+    'read_per_byte': 'Bytes read from that disk per byte written',
+    'flushes': 'Flushes of that disk per request',
+    'commits': 'Commits of the thin pool on that disk per request',
     'cpu_us': 'Processor time of the host per request, all machines together, µs',
     'frames': 'Frames on the wire per request',
 }
 # These are measured only there.  Each has its number of decimals.
 ON_HARDWARE = {'busy': 0, 'others': 0, 'slow': 0, 'disk_per_byte': 2, 'read_per_byte': 2,
-               'flushes': 2}
+               'flushes': 2, 'commits': 2, 'healthy': 2}
+SOME_ROWS = 'healthy', 'commits'      # the other rows are left out of these tables
 INSTRUCTIONS = {
     'instructions': 'Thousands of instructions per request, all machines together',
     'busiest': 'Thousands of instructions per request, the busiest thread',
@@ -31,7 +35,8 @@ INSTRUCTIONS = {
 }
 SHORT = {'raftblk3': 'raftblk/3', 'encrypted3': 'encrypted/3', 'raftblk2': 'raftblk/2',
          'cached3': 'cached/3', 'shards3': 'shards/3', 'md-wg': 'md/WireGuard',
-         'pooled3': 'pooled/3', 'drbd': 'DRBD', 'md': 'md', 'bare': 'bare'}
+         'pooled3': 'pooled/3', 'drbd': 'DRBD', 'drbd-thin': 'DRBD/thin', 'md': 'md',
+         'bare': 'bare'}
 
 
 class Report:
@@ -58,6 +63,10 @@ class Report:
         if field == 'tail':
             high, middle = (self.median(system, workload, one) for one in ('p99_us', 'p50_us'))
             return high / middle if middle else None
+        if field == 'healthy':
+            slow = self.median(system, workload)
+            healthy = self.median(system, self.workloads[workload].get('healthy'))
+            return slow / healthy if slow and healthy else None
         values = self.values(system, workload, field)
         return statistics.median(values) if values else None
 
@@ -113,6 +122,9 @@ class Report:
         limits = ['limit'] if field == 'rate' and self.hardware else []
         rows = [['', *(SHORT[system] for system in self.systems), *limits, *map(versus, pairs)]]
         for workload, about in self.workloads.items():
+            if field in SOME_ROWS and all(self.median(system, workload, field) is None
+                                          for system in self.systems):
+                continue
             rows.append([about['title'],
                          *(self.cell(system, workload, field) for system in self.systems),
                          *(number(about[key]) if about[key] else '-' for key in limits),
@@ -122,7 +134,8 @@ class Report:
     def tables(self):
         """(heading, rows) of each."""
         for field in self.fields:
-            yield HEADINGS[field], self.table(field)
+            if (table := self.table(field))[1:]:
+                yield HEADINGS[field], table
         for key, heading in INSTRUCTIONS.items():
             if self.data.get(key):
                 yield heading, instructions(self.data[key])

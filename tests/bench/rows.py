@@ -6,8 +6,8 @@ import fio
 import pgbench
 import rejoin
 
-WORKLOADS = {one.name: one for one in [*fio.WORKLOADS, ext4.WORKLOAD, pgbench.WORKLOAD,
-                                       rejoin.WORKLOAD, fio.FIRST_WRITE, fio.AFTER_SNAPSHOT]}
+WORKLOADS = {one.name: one for one in [*fio.WORKLOADS, ext4.WORKLOAD, *pgbench.WORKLOADS,
+                                       rejoin.WORKLOAD, *fio.THIN]}
 # These systems take part in few of the usual rows.
 ONLY = {'bare': ('ssd/randwrite-qd32', 'cloud/randwrite-qd32', 'cloud/seqwrite-1m',
                  'even/seqwrite-qd8', 'even/seqwrite-1m'),
@@ -15,9 +15,7 @@ ONLY = {'bare': ('ssd/randwrite-qd32', 'cloud/randwrite-qd32', 'cloud/seqwrite-1
                     'even/randwrite-qd1', 'even/ext4-append')}
 # Only these systems can run these workloads.
 ABLE = {rejoin.WORKLOAD: ('encrypted3', 'raftblk3'),
-        fio.FIRST_WRITE: ('pooled3',), fio.AFTER_SNAPSHOT: ('pooled3',)}
-# The usual rows of a pool, if md or DRBD are measured too
-POOLED = 'ssd/randwrite-qd1', 'ssd/randwrite-qd32', 'ssd/first-write', 'ssd/after-snapshot'
+        **{one: ('pooled3', 'drbd-thin') for one in WORKLOADS.values() if one.needs}}
 
 
 class Row:
@@ -32,16 +30,19 @@ class Row:
         self.slow = {system: args.slow or on.slow(workload.name, system)
                      for system in self.systems if on}
         self.distance_ms = on.distance_ms if on else 0
-        # Rows share a running load, unless it uses up its area.
-        self.load = self.name if workload in fio.THIN else workload.name
+        self.slow_machine = on.slow_machine if on else 0
+        # Rows share a running load, unless it uses up its area or leaves a copy behind.
+        self.load = self.name if workload.needs or self.slow_machine else workload.name
+        # A system starts anew with each of these.  TCP has to learn the distance, and raftblk looks
+        # at the disk's cache when it opens it.  After a hand-over, n1 has to lead again.
+        self.start = (self.distance_ms, on.disk.cache if on else '',
+                      self.name if self.slow_machine == 1 else '')
 
     def takes(self, system, args):
         if system not in ABLE.get(self.workload, [system]):
             return False
         if args.workloads or not self.hardware:
             return True
-        if system == 'pooled3' and {'md', 'drbd'} & set(args.systems):
-            return self.name in POOLED
         return self.name in ONLY.get(system, [self.name])
 
     def about(self):
@@ -50,6 +51,8 @@ class Row:
                  'systems': self.systems, 'seconds': self.seconds}
         if self.hardware:
             about.update(limit=self.hardware.limit(self.workload), slow=self.slow)
+            if self.hardware.healthy:
+                about['healthy'] = f'{self.hardware.healthy}/{self.workload.name}'
         return about
 
 
@@ -66,10 +69,12 @@ def in_turns(rows, systems, rounds):
     Each round begins with another system.  Snapshots come last, because dm-thin copies a chunk
     even after the snapshot that shared it is deleted.
     """
-    rows = sorted(rows, key=lambda row: (row.distance_ms, list(WORKLOADS).index(row.workload.name)))
+    rows = sorted(rows, key=lambda row: (row.start, row.slow_machine,
+                                         list(WORKLOADS).index(row.workload.name)))
     figures = []
     for turn in range(rounds):
         shift = turn % len(systems)
         figures += [(turn + 1, system, row) for system in systems[shift:] + systems[:shift]
                     for row in rows if system in row.systems]
-    return sorted(figures, key=lambda figure: figure[2].workload is fio.AFTER_SNAPSHOT)
+    return sorted(figures, key=lambda figure: figure[2].workload.needs
+                  in (fio.SNAPSHOT, fio.SNAPSHOT_UNDER_LOAD))

@@ -11,12 +11,17 @@ import time
 
 import clock
 import fio
+import lagging
 import meter
 import pgbench
 
 RAMP_SLOW = 6           # so that raftblk does not take a pause of the host for the end of the load
 SETTLE_TRIPS = 8        # round trips in which TCP finds its speed
-SINGLES = 64            # writes of 4 KiB, during which apply writes five whole slices
+SLICE = 32              # writes of 4 KiB that apply may gather on a thin volume
+SINGLES = 64            # the least of them in a window at depth 1
+THIN_SINGLES = 256      # the same for new chunks: apply tries without slices again after so many
+THIN_SECONDS = 1        # so often a thin pool commits by itself, and a volume on it checkpoints
+SETTLE_READS = 1024     # in which a system finds out how to share them among its disks
 PGBENCH_RAMP = 8 << 20  # for all systems alike: the first change of a page logs all of it
 
 
@@ -45,8 +50,9 @@ def figures(log, workload, window, period):
 class Run:
     """One workload on one system.  It begins when all that was written before is applied."""
 
-    def __init__(self, system, place, workload, size):
-        self.system, self.place, self.workload, self.size = system, place, workload, size
+    def __init__(self, system, place, workload, size, offset):
+        self.system, self.place, self.workload = system, place, workload
+        self.size, self.offset = size, offset       # of the working area
         self.batch = system.batch() if workload.writes else 0
         self.gauge = self.load = None
 
@@ -66,7 +72,29 @@ class Run:
         depth = self.workload.depth
         if self.takes_whole_batches(row):
             return max(self.workload.requests_to_write(self.batch), depth)
-        return SINGLES if self.batch and self.workload.is_raw and not self.is_queued() else depth
+        return SLICE if self.batch and self.workload.is_raw and not self.is_queued() else depth
+
+    def least_requests(self, row):
+        """So many have to count in a window."""
+        if self.is_queued() or not self.workload.is_raw:
+            return self.period(row)
+        if self.workload.needs:
+            return THIN_SINGLES if self.batch else SLICE
+        return SINGLES if self.batch else self.period(row)
+
+    def least_seconds(self):
+        """Of the machines' time.  DRBD's thin pool commits for each of fio's writes anyway."""
+        is_periodic = self.workload.needs and (self.batch or not self.workload.is_raw)
+        return THIN_SECONDS if is_periodic else 0
+
+    def settling_bytes(self):
+        """Queues and the cache have to fill.  So has the backlog, if apply is the slower part."""
+        if not self.workload.writes:
+            return SETTLE_READS * self.workload.bytes if self.is_queued() else self.workload.bytes
+        size = self.workload.depth * self.workload.bytes
+        if self.cache_bytes() or (self.workload.needs and self.is_queued()):
+            size += self.cache_bytes() + self.batch
+        return max(size, round(self.system.adapts_bytes / self.workload.writes))
 
     def wait(self, condition):
         self.gauge.wait(lambda now: self.load.ended() or condition(now), 'the load to get on')
@@ -77,33 +105,54 @@ class Run:
         self.wait(lambda now: now.read + now.written >= since.read + since.written + size)
 
     def ramp(self, row):
-        """Apply rests in the last fifth of each batch.  A short window must not fall there."""
-        least = max(self.batch, PGBENCH_RAMP if self.workload is pgbench.WORKLOAD else 0)
+        """Apply ends a batch before the next one is full.  A short window must not fall there."""
+        least = max(self.batch, PGBENCH_RAMP if self.workload in pgbench.WORKLOADS else 0)
         if self.batch and not self.takes_whole_batches(row):
             self.wait(lambda now: now.written >= least
                       and now.written % self.batch < self.batch / 2)
         else:
             self.wait(lambda now: now.written >= least)
 
+    def overflow(self, row):
+        """Return what became of a slow copy.  The processors may be the limit meanwhile."""
+        if not (self.batch and row.hardware.overloads(self.workload)):
+            return None
+        lab, on = self.system.lab, row.hardware
+        with clock.slowed(lab, on.slow(lagging.BURST.name, self.system.name) // 2,
+                          row.distance_ms), on.delays(lab, self.place):
+            return lagging.overflow(self.system, lab.node(on.slow_machine), self.gauge, self.size,
+                                    self.offset)
+
     def settle(self, row):
-        """Queues and the cache have to fill.  So has the backlog, if apply is the slower part."""
-        begin, size = self.gauge.read(), self.workload.depth * self.workload.bytes
-        if self.cache_bytes() or self.workload in fio.THIN:
-            size += self.cache_bytes() + self.batch
+        begin = self.gauge.read()
         self.system.lab.sleep(SETTLE_TRIPS * row.hardware.round_trip_ms / 1e3)
-        self.wait_bytes(begin, size)
+        self.wait_bytes(begin, self.settling_bytes())
+
+    def watch(self, row):
+        """Return a window on the first machine whose disk is not slow."""
+        node = self.system.lab.node(2 if row.hardware.slow_machine == 1 < self.system.nodes else 1)
+        offset = self.system.commit_offset(node)
+        if offset is not None:
+            node.disks[self.place].watch(offset)
+        return meter.Window(self.gauge, node, self.place, offset is not None)
 
     def window(self, row):
-        depth, lab = self.workload.depth, self.system.lab
+        """Return the window, and what became of a slow copy."""
+        lab, window = self.system.lab, self.watch(row)
+        if self.workload.needs == fio.SNAPSHOT_UNDER_LOAD:
+            self.ramp(row)
+            self.system.snapshot()
         self.ramp(row)
-        with row.hardware.cache(lab, self.place), \
-                clock.slowed(lab, row.slow[self.system.name], row.distance_ms), \
+        slow_copy = self.overflow(row)
+        requests = self.least_requests(row) + 2 * self.workload.depth
+        with clock.slowed(lab, row.slow[self.system.name], row.distance_ms), \
                 row.hardware.delays(lab, self.place):
             self.settle(row)
-            with meter.Window(self.gauge, self.system.front, self.place) as window:
+            with window:
                 time.sleep(row.seconds * (1 if self.workload.is_raw else 2))
-                self.wait_bytes(window.begin, (self.period(row) + 2 * depth) * self.workload.bytes)
-        return window
+                self.wait_bytes(window.begin, requests * self.workload.bytes)
+                self.wait(lambda now: now.time >= window.begin.time + self.least_seconds())
+        return window, slow_copy
 
     def measure(self, device, rows, start, stop):
         """Return the figures of each row.  start() returns the load, and stop(load) its log."""
@@ -118,7 +167,7 @@ class Run:
                 log = stop(self.load)
             finally:
                 self.load.kill()
-        if self.workload in fio.THIN and len(log) * fio.CHUNK > self.size:
+        if self.workload in fio.STRIDING and len(log) * fio.CHUNK > self.size:
             raise ValueError('the writes have used up the chunks; take a larger SIZE')
-        return [figures(log, self.workload, window, self.period(row))
-                for row, window in zip(rows, windows)]
+        return [{**figures(log, self.workload, window, self.period(row)), 'slow_copy': slow_copy}
+                for row, (window, slow_copy) in zip(rows, windows)]
