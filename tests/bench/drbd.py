@@ -108,6 +108,7 @@ class DrbdThin(OnThinPool, Drbd):
 
     name, title, group = 'drbd-thin', 'DRBD 8.4 on thin LVM, 2 nodes', 'drbd'
     volume = 'usual'
+    warm_area = None        # (size, offset) of the last warm_up()
 
     def lower_size(self) -> int:
         """Both halves, the copies after a snapshot, and the thin pool's metadata."""
@@ -142,6 +143,7 @@ class DrbdThin(OnThinPool, Drbd):
 
     def warm_up(self, device: str, size: str, offset: int) -> None:
         """A discard goes to the activity log too, but takes no chunk."""
+        self.warm_area = size, offset
         super().warm_up(device, size, offset)
         self.discard(self.half())
 
@@ -157,4 +159,4 @@ class DrbdThin(OnThinPool, Drbd):
         self.lvm('lvremove', '--yes', f'{self.group}/{self.volume}')
         del self.volume
         self.up()
-        self.warm_up(self.device(), self.sizes['size'], 0)
+        self.warm_up(self.device(), *self.warm_area)
