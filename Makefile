@@ -165,8 +165,8 @@ bench-cost: deps all		## instructions, beside md, md over WireGuard and shards
 		mixed-qd32 mixed-batch32" \
 		--only shards3 randwrite-qd1 --only md-wg "randwrite-qd1 randwrite-batch8"
 
-bench-pool: deps all		## a pool's volume beside a plain one
-	@tests/bench/run --hardware ssd --systems pooled3 encrypted3 --rounds $(or $(ROUNDS),1)
+bench-pool: deps all		## a pool's volume beside a plain one and DRBD on thin LVM
+	@tests/bench/run --hardware ssd --systems pooled3 drbd-thin encrypted3 --rounds $(or $(ROUNDS),1)
 
 bench-shards: deps all		## what shards gain where disks are the limit, and what they cost
 	@tests/bench/shards

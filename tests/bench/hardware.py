@@ -13,6 +13,8 @@ import math
 
 from rblab.lab import Together
 
+import fua
+
 # TCP is not to remember earlier connections.  And it misreads the pauses of an emulated machine:
 # HyStart takes them for full queues, and a card that has to send two packets at a time stays idle.
 TCP = '''set -e
@@ -57,6 +59,7 @@ class Disk:
     """A disk as its data sheet has it.  0 means no limit.
 
     flush_ms    if not 0, it has a volatile cache, so a durable write takes that much longer
+    has_fua     then such writes wait side by side; without it, they need flushes, one at a time
     iops        requests a second
     scattered   random writes of 4 KiB a second, if these are fewer
     """
@@ -68,6 +71,7 @@ class Disk:
     read_mb_s: float = 0
     iops: int = 0
     scattered: int = 0
+    has_fua: bool = False
 
     @property
     def cache(self):
@@ -77,6 +81,7 @@ class Disk:
     def describe(self):
         return ', '.join([f'write {self.write_ms} ms', f'read {self.read_ms} ms',
                           f'flush {self.flush_ms} ms' if self.flush_ms else 'write-through',
+                          *['FUA'] * self.has_fua,
                           *[f'{self.mb_s} MB/s'] * bool(self.mb_s),
                           *[f'{self.scattered or self.iops:,} random writes'] * bool(self.iops)])
 
@@ -158,6 +163,8 @@ class Hardware:
         with contextlib.ExitStack() as undo:
             set_cache(lab, place, self.disk.cache)
             undo.callback(set_cache, lab, place, 'write back')
+            if self.disk.has_fua:
+                undo.enter_context(fua.claimed(lab, device(place)))
             yield
 
     @contextlib.contextmanager
@@ -167,11 +174,15 @@ class Hardware:
         set_delay(lab, self.round_trip_ms * slow)
         for node, lag in zip(lab, self.lags):
             node.disks[place].model(us * slow for us in self.disk.model(lag))
+            if self.disk.has_fua:
+                fua.set_delay(node, self.disk.flush_ms * lag)
         try:
             yield
         finally:
             for node in lab:
                 node.disks[place].model(Disk().model())
+                if self.disk.has_fua:
+                    fua.set_delay(node, 0)
             set_delay(lab, self.distance_ms * slow)
 
     # -- on paper --
@@ -226,12 +237,16 @@ ON_CLOUD = Hardware(
     {**dict.fromkeys(ONE_AT_A_TIME, 64), 'seqwrite-1m': 36, 'randwrite-qd32': 16,
      'mixed-qd32': 28, 'randread-qd32': 48, 'rejoin': 24},
     {('randwrite-qd32', 'md'): 22})
-ON_DESKTOP = Hardware(
+ON_DESKTOP = Hardware(      # SATA
     'desktop', dataclasses.replace(SSD, flush_ms=20), 1,
     {**dict.fromkeys(['randwrite-qd1', *THIN_FSYNC], 4), 'ext4-append': 6, 'randwrite-qd32': 10},
     {('randwrite-qd1', 'md'): 48, ('randwrite-qd1', 'cached3'): 48, ('randwrite-qd32', 'md'): 72})
 ALL = [
     ON_SSD, ON_CLOUD, ON_DESKTOP,
+    dataclasses.replace(ON_DESKTOP, name='desktop-nvme',
+                        disk=dataclasses.replace(ON_DESKTOP.disk, has_fua=True),
+                        workloads={name: slow for name, slow in ON_DESKTOP.workloads.items()
+                                   if name != 'after-snapshot-fsync'}),
     # DRBD has no third machine, so the slow follower is n2.
     ON_SSD.with_slow_disk('follower', 2, BESIDE_SLOW_DISK),
     ON_CLOUD.with_slow_disk('follower', 2, BESIDE_SLOW_DISK),

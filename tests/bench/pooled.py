@@ -34,7 +34,7 @@ class Raftblk3Pooled(OnThinPool, Raftblk3):
         super().make_node(node)
         self.make_group(node)
 
-    def tend(self, node: Node) -> None:
+    def came_up(self, node: Node) -> None:
         node.detach(f'exec raftblk tend {self.pool} >/dev/null 2>&1')
 
     def make(self) -> None:
@@ -46,7 +46,7 @@ class Raftblk3Pooled(OnThinPool, Raftblk3):
         for node in self.members[1:]:
             node.raftblk('join', first.name, '--vg', self.group, '--addr', node.address,
                          '--token', token, timeout=300)
-        self.everywhere(self.tend)
+        self.everywhere(self.came_up)
         self.create_volume(2 * self.half())
         first.run(['blkdiscard', '-z', '-l', str(self.half()), self.device()], timeout=600)
         self.fill('60k', self.log_bytes(), 0)      # too small for the spare slots
@@ -82,10 +82,8 @@ class Raftblk3Pooled(OnThinPool, Raftblk3):
             self.has_slots = True
         return super().area(workload, offset)
 
-    def up(self) -> None:
-        self.everywhere(lambda node: node.raftblk('up', self.pool, timeout=120))
-        self.everywhere(self.tend)
+    def up_words(self) -> list[str]:
+        return ['up', self.pool]
 
-    def down(self) -> None:
-        for node in reversed(self.members):
-            node.raftblk('down', self.pool, timeout=120)
+    def take_down(self, node: Node) -> None:
+        node.raftblk('down', self.pool, timeout=120)

@@ -30,11 +30,11 @@ def measure(system, place, row, size, offset):
     # Without a checkpoint, the member would also fetch the sequential writes of the previous row.
     lab.wait(lambda: (state := system.status(away))['checkpoint'] == state['last'], 60,
              'a checkpoint')
-    away.raftblk('down', system.name, timeout=120)
+    system.take_down(away)
     miss(system, system.device(), size, offset)
     lab.wait(lambda: system.level(system.members[:-1]), 120, 'the others to apply all')
     with meter.Gauge(away, system.lower) as gauge:
-        coming = away.spawn(['raftblk', 'up', system.lower])
+        coming = away.spawn(['raftblk', *system.up_words()])
         gauge.wait(lambda now: now.written > BEGUN * WORKLOAD.bytes or coming.rc, 'the catch-up')
         if coming.rc:
             coming.wait(check=True)
@@ -44,6 +44,7 @@ def measure(system, place, row, size, offset):
             with meter.Window(gauge, away, place) as window:
                 await_blocks(gauge, COUNTED)
         coming.wait(600, check=True)
+        system.came_up(away)
         system.wait_level()
         if gauge.read().written - window.end.written < BEGUN * WORKLOAD.bytes:
             raise ValueError('the catch-up has ended before its window')

@@ -14,7 +14,7 @@ ONLY = {'bare': ('ssd/randwrite-qd32', 'cloud/randwrite-qd32', 'cloud/seqwrite-1
         'cached3': ('desktop/randwrite-qd1', 'desktop/ext4-append',
                     'even/randwrite-qd1', 'even/ext4-append')}
 # Only these systems can run these workloads.
-ABLE = {rejoin.WORKLOAD: ('encrypted3', 'raftblk3'),
+ABLE = {rejoin.WORKLOAD: ('pooled3', 'encrypted3', 'raftblk3'),
         **{one: ('pooled3', 'drbd-thin') for one in WORKLOADS.values() if one.needs}}
 
 
@@ -35,7 +35,7 @@ class Row:
         self.load = self.name if workload.needs or self.slow_machine else workload.name
         # A system starts anew with each of these.  TCP has to learn the distance, and raftblk looks
         # at the disk's cache when it opens it.  After a hand-over, n1 has to lead again.
-        self.start = (self.distance_ms, on.disk.cache if on else '',
+        self.start = (self.distance_ms, (on.disk.cache, on.disk.has_fua) if on else (),
                       self.name if self.slow_machine == 1 else '')
 
     def takes(self, system, args):

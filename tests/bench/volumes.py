@@ -55,13 +55,24 @@ class Raftblk(System):
         for setting in self.settings:
             first.raftblk('set', self.name, setting)
 
+    def up_words(self) -> list[str]:
+        """The tool's words that bring a member up."""
+        return ['up', self.lower]
+
+    def came_up(self, node: Node) -> None:
+        """Start what else a member runs."""
+
     def up(self) -> None:
-        self.everywhere(lambda node: node.raftblk('up', self.lower, timeout=120))
+        self.everywhere(lambda node: node.raftblk(*self.up_words(), timeout=120))
+        self.everywhere(self.came_up)
+
+    def take_down(self, node: Node) -> None:
+        node.raftblk('down', self.name, timeout=120)
 
     def down(self) -> None:
-        """Take the leader down last, so that there is no election in between."""
+        """Take n1 down last, so that there is no election in between."""
         for node in reversed(self.members):
-            node.raftblk('down', self.name, timeout=120)
+            self.take_down(node)
 
     def device(self) -> str:
         return f'/dev/raftblk{self.status()["minor"]}'
@@ -144,8 +155,8 @@ class Raftblk3Sharded(Raftblk3):
         super().make_node(node)
         node.run(['lvm', 'vgcreate', '--physicalextentsize', '1M', self.name, self.lower])
 
-    def up(self) -> None:
-        self.everywhere(lambda node: node.raftblk('up', self.name, timeout=120))
+    def up_words(self) -> list[str]:
+        return ['up', self.name]
 
     def attract_leaders(self, device: str) -> None:
         """A leader moves to the machine that keeps writing, so write for a while."""
