@@ -168,8 +168,11 @@ class Hardware:
             yield
 
     @contextlib.contextmanager
-    def delays(self, lab, place):
-        """Outside, the disks at this place are fast.  The clock must not change inside."""
+    def delays(self, lab, place, stays_slow=False):
+        """Outside, the disks at this place are fast.  The clock must not change inside.
+
+        stays_slow: the slow disk stays so until the end of the next delays(), and works nothing off
+        """
         slow = lab.about['slow']
         set_delay(lab, self.round_trip_ms * slow)
         for node, lag in zip(lab, self.lags):
@@ -180,7 +183,8 @@ class Hardware:
             yield
         finally:
             for node in lab:
-                node.disks[place].model(Disk().model())
+                if not (stays_slow and node.number == self.slow_machine):
+                    node.disks[place].model(Disk().model())
                 if self.disk.has_fua:
                     fua.set_delay(node, 0)
             set_delay(lab, self.distance_ms * slow)
