@@ -13,6 +13,9 @@ ONLY = {'bare': ('ssd/randwrite-qd32', 'cloud/randwrite-qd32', 'cloud/seqwrite-1
                  'even/seqwrite-qd8', 'even/seqwrite-1m'),
         'cached3': ('desktop/randwrite-qd1', 'desktop/ext4-append',
                     'even/randwrite-qd1', 'even/ext4-append')}
+# These take minutes each.  The pool's volume has them, and the plain one has their like.
+LEFT_OUT = {'encrypted3': ('ssd-slow-own/randwrite-qd32', 'ssd-slow-follower/randwrite-qd32',
+                           'cloud-slow-own/write-fsync', 'cloud-slow-follower/write-fsync')}
 # Only these systems can run these workloads.
 ABLE = {rejoin.WORKLOAD: ('pooled3', 'encrypted3', 'raftblk3'),
         **{one: ('pooled3', 'drbd-thin') for one in WORKLOADS.values() if one.needs}}
@@ -43,7 +46,8 @@ class Row:
             return False
         if args.workloads or not self.hardware:
             return True
-        return self.name in ONLY.get(system, [self.name])
+        return (self.name in ONLY.get(system, [self.name])
+                and self.name not in LEFT_OUT.get(system, ()))
 
     def about(self):
         """As the JSON file has it."""
