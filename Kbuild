@@ -8,7 +8,7 @@ core += $(addprefix format/,clients config entry feature history keys lock lost 
 core += verdict/copy
 core += msg/kind msg/wire msg/wire_change msg/wire_service
 core += $(addprefix initiator/,client forward initiator move open openers read request service \
-	write)
+	suspend write)
 core += $(addprefix log/,hash log recover spares window)
 core += $(addprefix secure/,crypto handshake line noise record version_1 version_2)
 core += ask/refusal ask/route ask/search

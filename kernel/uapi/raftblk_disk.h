@@ -517,6 +517,7 @@ struct raftblk_disk_clients {
 #define RAFTBLK_VIEW_DISCARDS	0x02	/* the sender's disk zeroes by itself */
 #define RAFTBLK_VIEW_WRITEBACK	0x04	/* cache=writeback */
 #define RAFTBLK_VIEW_WRITTEN	0x08	/* in a pool: a machine has the volume open for writing */
+#define RAFTBLK_VIEW_SUSPENDED	0x10	/* cache=writeback, but the volume is shared */
 
 /**
  * struct raftblk_disk_view - what a member tells the machines that use its group without a disk

@@ -103,7 +103,7 @@ static void write_commit(struct placed *w, u64 id, u64 index)
 	if (w->settled && w->shared == writers_shared_since(w->group) && o->overtaker > w->settled)
 		LOST("write %llu takes effect at %llu, after requests that took it for settled",
 		     (unsigned long long)id, (unsigned long long)index);
-	cache_commit(id);
+	cache_commit(w->group, id);
 	w->index = index;
 	o->overtaker = max(o->overtaker, w->start);
 }

@@ -141,6 +141,20 @@ static void unshared_meanwhile(void)
 	user_write(CLIENT, RAFTBLK_OP_WRITE, 0, 8);
 }
 
+/* The owner has a write in its cache, and loses its right only in the root.  Then comes sharing. */
+static void replaced_cache(void)
+{
+	tool_cache_on();
+	sim_pass(ELECTION);
+	take_and_write(CLIENT);
+	net_cut_off(CLIENT, ROOT, true);
+	node_stall(initiator_at(1, CLIENT->slot));
+	user_write(CLIENT, RAFTBLK_OP_WRITE, 0, 8);
+	sim_pass(2 * ELECTION);
+	tool_share(true);
+	node_resume(initiator_at(1, CLIENT->slot));
+}
+
 /* ---- old leaders and old rosters ---- */
 
 /* The leader of a quiet shard is replaced without a word, and then its machine reads. */
@@ -225,7 +239,10 @@ void shards_ambush(void)
 
 	COUNT(ambushes);
 	sim_pass(2 * ELECTION);
-	all[rnd(ARRAY_SIZE(all))]();
+	if (cache_takes_turns() && chance(300))
+		replaced_cache();
+	else
+		all[rnd(ARRAY_SIZE(all))]();
 	sim_pass(2 * ELECTION);
 	net_heal();
 }

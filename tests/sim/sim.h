@@ -122,7 +122,7 @@ u32 pairs_print(const struct counters *sum);
 	X(upgrades_from_0_2) X(claims_failed) X(confirms_failed) X(fenced_by_shard) X(yields) X(stalls) \
 	X(rests) X(quiet_leaders_lost) X(copies_moved) X(machines_removed) X(shard_frames) \
 	X(writes_cached) X(cached_lost) X(flushes_done) X(flushes_failed) X(reads_held) X(writes_held) \
-	X(closes_held) X(reads_near) \
+	X(closes_held) X(caches_drained) X(cached_after_sharing) X(reads_near) \
 	X(attaches) X(requests_to_copies) X(requests_of_bare) X(requests_shut_out) X(pool_wakes) \
 	X(device_moves) X(writers_moved) X(rights_inherited) X(reads_of_own_copy) \
 	X(lasting_cuts) X(deep_queues) X(lock_storms) X(vain_opens) \
@@ -809,7 +809,9 @@ bool cache_close(const struct node *n);
 void cache_publish(struct node *n);
 /* The cache has seen this write, and may have taken it. */
 void cache_write(const struct node *via, u64 id, const struct raftblk_writeback_item *item);
-void cache_commit(u64 id);
+void cache_commit(u32 group, u64 id);
+/* Does the volume have a cache, and is shared only now and then, as for a migration? */
+bool cache_takes_turns(void);
 struct cached cache_content(const struct node *n);
 void cache_flushed(const struct node *n, const struct cached *content);
 
@@ -849,6 +851,7 @@ void tool_run(void);
 /* The same, but only give @group the copies that it lacks.  @taken: slots of the founders */
 void tool_fill(u32 group, u32 taken);
 void tool_share(bool shared);
+void tool_cache_on(void);
 void tool_add_client(struct node *n);
 void tool_remove(struct node *n);
 /* The same for a client, in two steps; the tool fences first. */
@@ -1156,6 +1159,7 @@ void writers_check(const struct node *n, const struct raftblk_writers *t, u64 in
 void writers_check_read(const struct node *n, u64 token, u64 seen);
 /* Return the committed entry since which the group is shared, or 0. */
 u64 writers_shared_since(u32 group);
+u64 writers_unshared_since(u32 group);
 /* The table of writers, by what is committed. */
 const struct raftblk_writers *writers_table(u32 group);
 void writers_unfence_asked(u32 group, const struct raftblk_change *c);

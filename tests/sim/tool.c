@@ -100,7 +100,7 @@ static int ask(u32 group, struct raftblk_change c, int or)
 
 		if (!err || err == or)
 			return err;
-		if (err == -EMEDIUMTYPE && c.shared && sim.set.caches)
+		if (err == -ESTALE && c.shared && sim.set.caches)
 			return err;
 		/* The answer to an earlier attempt was lost. */
 		if (err == -ENOENT && c.kind == RAFTBLK_CHANGE_REMOVE)
@@ -114,6 +114,11 @@ static int ask(u32 group, struct raftblk_change c, int or)
 void tool_transfer(const struct node *to)
 {
 	ask(to->group, CHANGE(TRANSFER, .to = to->id), 0);
+}
+
+void tool_cache_on(void)
+{
+	ask(0, CHANGE(CACHE, .writeback = true), -EOPNOTSUPP);
 }
 
 /* ---- who may write ---- */
@@ -148,22 +153,34 @@ static void unfence(struct node *n)
 	machine_of(n)->fenced = false;
 }
 
-/* The shards learn that they are shared from the next claim. */
-void tool_share(bool shared)
+/* Return the epoch that the shards were told. */
+static u64 unshare_shards(void)
 {
-	struct raftblk_change c = CHANGE(SHARE, .shared = shared);
+	struct raftblk_change c = CHANGE(SHARE);
 	const struct node *owner;
 
-	trace("tool: shared=%s", shared ? "yes" : "no");
-	if (ask(0, c, shared ? -EBUSY : -ETXTBSY) || shared)
-		return;
 	tool_pass(rnd(chance(300) ? 4 * ELECTION : MSEC));
 	owner = writers_table(0)->owner.node ? node_by_id(writers_table(0)->owner.node) : NULL;
 	c.to = owner ? initiator_at(1, owner->slot)->id : 0;
 	c.epoch = writers_table(0)->owner.token;
 	for_each_shard(g)
 		ask(g, c, 0);
-	rights_unshared();
+	return c.epoch;
+}
+
+/* The shards learn that they are shared from the next claim. */
+void tool_share(bool shared)
+{
+	struct raftblk_change c = CHANGE(SHARE, .shared = shared, .epoch = RAFTBLK_NO_EPOCH);
+
+	trace("tool: shared=%s", shared ? "yes" : "no");
+	if (shared) {
+		for (u32 tries = 0; ask(0, c, -EBUSY) == -ESTALE && tries < 4; tries++)
+			c.epoch = unshare_shards() ?: RAFTBLK_NO_EPOCH;
+	} else if (!ask(0, c, -ETXTBSY)) {
+		unshare_shards();
+		rights_unshared();
+	}
 }
 
 /* ---- clients ---- */

@@ -27,6 +27,9 @@ static bool is_favourite(const struct node *n)
 {
 	if (sim.set.volumes && n->slot == (favourite->slot + 1) % (sim.set.nodes + sim.set.clients))
 		return true;
+	/* The sharing can end only while the others rest. */
+	if (cache_takes_turns() && sim.now / (4 * ELECTION) % 3)
+		return n == favourite;
 	return n == favourite || (writers_shared_since(front_of(n)->group) && !node_is_witness(n));
 }
 

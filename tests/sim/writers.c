@@ -62,6 +62,11 @@ u64 writers_shared_since(u32 group)
 	return model[group].shared ? model[group].shared_at : 0;
 }
 
+u64 writers_unshared_since(u32 group)
+{
+	return model[group].shared ? 0 : model[group].shared_at;
+}
+
 const struct raftblk_writers *writers_table(u32 group)
 {
 	return &model[group].table;
@@ -286,7 +291,7 @@ static void admin_try(struct event *ev)
 	sim_post(rnd_range(1, 4 * ELECTION), admin_try, NULL, NULL);
 	if (!node_is_at_work(at))
 		return;
-	if (sim.set.shares && (!model[group].shared || chance(100)))
+	if (sim.set.shares && (!model[group].shared || chance(cache_takes_turns() ? 700 : 100)))
 		ask_change(at, CHANGE(SHARE, .shared = !model[group].shared));
 	else if (sim.set.fences)
 		fence_or_unfence(at);

@@ -208,6 +208,49 @@ TEST(client_unfenced, "client: it asks for a read, because its ban may just have
 		CHECK(req[i].state == RAFTBLK_REQ_ENDED && req[i].status == -EIO);
 }
 
+/* Let the client act after a PROGRESS with the right to write under @version.  May it cache? */
+static bool caches_after(u64 version, bool suspend)
+{
+	struct raftblk_disk_writer row = {
+		.node = cpu_to_le32(FIRST), .flags = cpu_to_le32(RAFTBLK_WRITER_WRITES),
+		.version = cpu_to_le64(version), .token = cpu_to_le64(20),
+		.nonce = cpu_to_le64(client.ini.owner.nonce),
+	};
+	struct raftblk_action a;
+
+	raftblk_client_receive(&client, MS, &(struct raftblk_msg){
+		.type = RAFTBLK_MSG_PROGRESS, .from = 5, .term = 1, .index = version, .body = &row,
+		.progress.suspend = suspend });
+	while (raftblk_client_next(&client, MS, ~0U, &a))
+		;
+	return raftblk_client_may_cache(&client);
+}
+
+TEST(client_suspends, "client: it caches nothing if the leader or its view says so")
+{
+	static struct raftblk_open open;
+	struct raftblk_disk_view view;
+	struct raftblk_msg m = {
+		.type = RAFTBLK_MSG_VIEW, .from = 5, .term = 1,
+		.body = &view, .body_bytes = sizeof(view),
+	};
+
+	ticket_make();
+	view = ticket.view;
+	view.leader = cpu_to_le32(5);
+	view.flags = cpu_to_le32(RAFTBLK_VIEW_WRITEBACK);
+	client_start(0);
+	raftblk_client_receive(&client, MS, &m);
+	raftblk_client_open(&client, MS, &open);
+	caches_after(20, false);
+	CHECK(caches_after(20, false));
+	CHECK(!caches_after(20, true) && !caches_after(20, false));
+	CHECK(caches_after(21, false));
+	view.flags |= cpu_to_le32(RAFTBLK_VIEW_SUSPENDED);
+	raftblk_client_receive(&client, MS, &m);
+	CHECK(!caches_after(21, false));
+}
+
 /* ---- the list ---- */
 
 static struct raftblk_change asked;

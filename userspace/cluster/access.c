@@ -18,6 +18,8 @@
 #include "ask.h"
 #include "clients.h"
 
+#define SHARE_TRIES	4
+
 /* Is the leader new enough to understand the request? */
 static bool is_known(const struct target *t)
 {
@@ -69,14 +71,17 @@ static bool has_arrived(struct nl_volume *vol, const void *change)
 	return fenced == (c->kind == RAFTBLK_CHANGE_FENCE);
 }
 
-static int change_root(const struct target *t, struct raftblk_change *c)
+static int conclude_root(const struct target *t, const struct raftblk_change *c, int err)
 {
-	int err = ask_group(t, 0, c);
-
 	if (err)
 		return explain(t, 0, err);
 	arrival_await(t->nl, &t->group, ARRIVAL_MS, has_arrived, c);
 	return EXIT_OK;
+}
+
+static int change_root(const struct target *t, struct raftblk_change *c)
+{
+	return conclude_root(t, c, ask_group(t, 0, c));
 }
 
 static int change_shards(const struct target *t, struct raftblk_change *c)
@@ -116,6 +121,35 @@ static int unshare_shards(const struct target *t, struct raftblk_change *c)
 	return change_shards(t, c);
 }
 
+static bool has_other_token(struct nl_volume *vol, const void *token)
+{
+	return vol->owner_token != *(const u64 *)token;
+}
+
+/*
+ * A former owner may still have cached writes on their way to a shard.  The root then wants its
+ * right ended there first.  It wants that again if the owner has changed meanwhile.
+ */
+static int share_root(const struct target *t)
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SHARE, .shared = true,
+				    .epoch = RAFTBLK_NO_EPOCH };
+	int err = ask_group(t, 0, &c);
+
+	for (int tries = 0; err == -ESTALE && tries < SHARE_TRIES; tries++) {
+		struct raftblk_change end = { .kind = RAFTBLK_CHANGE_SHARE };
+		int ret;
+
+		arrival_await(t->nl, &t->group, ARRIVAL_MS, has_other_token, &c.epoch);
+		ret = unshare_shards(t, &end);
+		if (ret)
+			return ret;
+		c.epoch = end.epoch ?: RAFTBLK_NO_EPOCH;
+		err = ask_group(t, 0, &c);
+	}
+	return conclude_root(t, &c, err);
+}
+
 int access_share(const struct target *t, bool shared)
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SHARE, .shared = shared };
@@ -127,7 +161,7 @@ int access_share(const struct target *t, bool shared)
 	if (shared && service_state(t->vol->name))
 		return fail(REFUSED(IN_USE), "%s has a service, which relies on being its only writer; first run "
 			    "'raftblk service remove %s' on all machines", t->name, t->vol->name);
-	ret = change_root(t, &c);
+	ret = shared && t->vol->shards ? share_root(t) : change_root(t, &c);
 	/* That the volume is shared, the shards learn from the next open. */
 	if (!ret && !shared && t->vol->shards)
 		ret = unshare_shards(t, &c);

@@ -40,7 +40,9 @@ int cache_set(const struct target *t, bool writeback)
 	if (err == -EOPNOTSUPP)
 		return writeback ? refuse_not_upgraded(t->name) : EXIT_OK;
 	if (err == -EMEDIUMTYPE)
-		return fail(REFUSED(UNSUPPORTED), "%s: " CACHE_NOT_SHARED "; first set shared=no", t->name);
+		return fail(REFUSED(UNSUPPORTED), "%s is shared, and its leader or a client that has it open may run a "
+			    "release before 0.5, which cannot suspend the write cache; first set shared=no",
+			    t->name);
 	if (err)
 		return fail(nl_code(t->nl, err), "%s: the cache may not have been set: %s. Run this command again",
 			    t->name, t->nl->error);

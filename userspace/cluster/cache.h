@@ -5,10 +5,6 @@
 
 #include "../module/target.h"
 
-#define CACHE_NOT_SHARED \
-	"a shared volume cannot have cache=writeback, because each machine has to see the writes of " \
-	"the others without a flush"
-
 /* Both return an exit code, and have reported an error. */
 int cache_parse(const char *text, bool *writeback);
 int cache_set(const struct target *t, bool writeback);

@@ -64,7 +64,9 @@ static const struct refusal {
 	  "still runs there; first run 'raftblk service move', or wait until the service has moved. A "
 	  "client that has died can be fenced when its --wait has passed" },
 
-	{ KIND(SHARE), EMEDIUMTYPE, CACHE_NOT_SHARED "; first set cache=writethrough" },
+	{ KIND(SHARE), EMEDIUMTYPE, "the leader or the machine that writes runs a release before 0.5, "
+	  "which cannot suspend the write cache; upgrade it, or first set cache=writethrough" },
+	{ KIND(SHARE), ESTALE, "the volume keeps changing its owner; run this command again" },
 	{ KIND(SHARE), EBUSY, "a service or 'raftblk hold' has the volume, and relies on being its only "
 	  "writer; first run 'raftblk service remove' on all machines, or stop the resource in Pacemaker" },
 	{ KIND(SHARE), ETXTBSY, "several machines have the volume open for writing; first unmount or "

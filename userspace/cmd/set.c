@@ -192,8 +192,6 @@ static int run_set(struct target *t, const struct args *a)
 	}
 	if (ret)
 		return ret;
-	if (shared && writeback)
-		return fail(EXIT_USAGE, CACHE_NOT_SHARED);
 	ret = target_require(t) ?: target_check_member(t) ?:
 	      refuse_if_exported(t, writeback, s.io_timeout_ms);
 	if (!ret && t->kind == TARGET_POOL && (shares || caches || s.has_io_timeout))
@@ -210,7 +208,7 @@ static int run_set(struct target *t, const struct args *a)
 		ret = tune_volume(t, &s);
 	if (elects && !ret)
 		ret = election_set(t, paxos);
-	/* Cache and sharing exclude each other, so the one that ends comes first. */
+	/* With release 0.4, cache and sharing exclude each other.  So what ends comes first. */
 	if (caches && !writeback && !ret)
 		ret = cache_set(t, false);
 	if (shares && !ret)
@@ -268,7 +266,7 @@ const struct verb set_verb = {
 	"cache=writeback        a write completes at once, and a flush waits for the\n"
 	"                       majority, as on a disk with a write cache. A crash loses\n"
 	"                       only writes that no fsync has confirmed. This begins with\n"
-	"                       the next mount or open, and does not go with shared=yes\n"
+	"                       the next mount or open, and is suspended while shared=yes\n"
 	"\n"
 	"For the member on this machine:\n"
 	"rate-min=SIZE          members that catch up may always read this much per second\n"

@@ -541,6 +541,8 @@ void status_show_settings(struct nl_volume *vol)
 	if (!vol->has.pool)
 		show_encrypt(vol);
 	show_setting("cache", spec_word(&spec_cache_mode, vol->cache),
+		     vol->shared && vol->cache == RAFTBLK_CACHE_WRITEBACK ?
+		     "suspended while the volume is shared: each write waits for a majority" :
 		     "writethrough (default): each write waits for a majority; writeback: only flushes do");
 	if (member_is_client(vol))
 		return;

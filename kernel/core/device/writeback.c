@@ -22,6 +22,12 @@ bool raftblk_writeback_close(struct raftblk_writeback *wb)
 	return true;
 }
 
+/* C6.  A write that has timed out may still be on its way. */
+bool raftblk_writeback_is_drained(const struct raftblk_writeback *wb)
+{
+	return !wb->on || (list_empty(&wb->items) && !wb->lost);
+}
+
 static u64 last_unit(const struct raftblk_req *req)
 {
 	return (req->sector + req->nsect - 1) >> UNIT_SHIFT;

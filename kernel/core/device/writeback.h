@@ -56,6 +56,9 @@ void raftblk_writeback_open(struct raftblk_writeback *wb, bool on);
 /* The last writer closes.  Return false if the right to write must not be given back yet. */
 bool raftblk_writeback_close(struct raftblk_writeback *wb);
 
+/* Is each write committed that has completed since the open? */
+bool raftblk_writeback_is_drained(const struct raftblk_writeback *wb);
+
 /*
  * May a cached write overlap this read?  This needs no lock.  If none does, and @wb->lost is 0
  * after a read barrier, the read passes without raftblk_writeback_begin().

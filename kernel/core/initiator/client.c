@@ -366,10 +366,14 @@ u32 raftblk_client_leader(const struct raftblk_client *c)
 	return c->leads ? le32_to_cpu(c->view.leader) : 0;
 }
 
-/* The setting may be that of an old ticket until a leader has sent its view. */
+/*
+ * The setting may be that of an old ticket until a leader has sent its view.  And a view may bring
+ * the setting before a PROGRESS has said that the volume is shared.
+ */
 bool raftblk_client_may_cache(const struct raftblk_client *c)
 {
-	return raftblk_ini_may_cache(&c->ini) && c->leader && c->leader == c->leads;
+	return raftblk_ini_may_cache(&c->ini) && c->leader && c->leader == c->leads &&
+	       !(le32_to_cpu(c->view.flags) & RAFTBLK_VIEW_SUSPENDED);
 }
 
 u64 raftblk_client_deadline(const struct raftblk_client *c)

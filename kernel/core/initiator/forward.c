@@ -212,6 +212,8 @@ static bool wish_poll(struct raftblk_initiator *ini, const struct raftblk_route 
 			.holding = route->holding,
 			.stalled = ini->now > f->fine_at + ini->params.election_ns,
 			.shared = open_shares(ini),
+			.suspends = true,
+			.drained = raftblk_ini_is_drained(ini),
 		};
 		raftblk_service_ask(ini, &m->wish);
 		return true;
@@ -351,6 +353,8 @@ void raftblk_receive_progress(struct raftblk_initiator *ini, const struct raftbl
 	f->heard_at = ini->now;
 	f->clock = m->progress.clock;
 	raftblk_service_learn(ini, m);
+	if (m->progress.suspend)
+		raftblk_ini_suspend(ini);
 	follow_stream(ini);
 	if (fresh) {
 		f->taken = ini->stream.row.count;

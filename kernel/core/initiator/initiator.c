@@ -32,6 +32,7 @@ void raftblk_ini_step(struct raftblk_initiator *ini, u64 life, bool local)
 		raftblk_opens_step(ini, life, !raftblk_first_open(ini)->wary || !wary_refusal, 0,
 				   wary_refusal);
 	raftblk_confirm_step(ini);
+	raftblk_suspension_step(ini);
 	raftblk_requests_expire(ini, local);
 	raftblk_reads_set_remote(ini, true);
 }

@@ -71,7 +71,7 @@ struct raftblk_initiator {
 	bool writeback;				/* client.c, replica/common/feature.c */
 	u8 zero_shift[RAFTBLK_ZERO_KINDS];	/* client.c, replica/apply/zeroes.c */
 
-	struct raftblk_ownership owner;		/* open.c, service.c, replica/common/legacy.c */
+	struct raftblk_ownership owner;	/* open.c, service.c, suspend.c, replica/common/legacy.c */
 	struct raftblk_writes write;		/* move.c, request.c, write.c */
 	struct raftblk_stream stream;		/* write.c, replica/common/legacy.c */
 	struct raftblk_reads read;
@@ -187,11 +187,29 @@ static inline u32 raftblk_ini_zero_sectors(const struct raftblk_initiator *ini, 
 	return RAFTBLK_ZERO_SECTORS << ini->zero_shift[kind];
 }
 
+static inline bool raftblk_ini_is_suspended(const struct raftblk_initiator *ini)
+{
+	return ini->owner.token && ini->owner.suspension.version == ini->stream.row.version;
+}
+
+/* Does the leader wait for raftblk_ini_drained()? */
+static inline bool raftblk_ini_drains(const struct raftblk_initiator *ini)
+{
+	return raftblk_ini_is_suspended(ini) && !ini->owner.suspension.drained;
+}
+
+/* Is the cache empty for as long as the row keeps its version? */
+static inline bool raftblk_ini_is_drained(const struct raftblk_initiator *ini)
+{
+	return raftblk_ini_is_suspended(ini) && ini->owner.suspension.drained;
+}
+
 /* May a write complete before it is committed?  Only while nothing says that it will fail. */
 static inline bool raftblk_ini_may_cache(const struct raftblk_initiator *ini)
 {
 	return (ini->writeback || ini->shard) && ini->owner.token && !ini->owner.fenced &&
-	       !ini->refusal && !ini->stream.unsure && !ini->stream.shared;
+	       !ini->refusal && !ini->stream.unsure && !ini->stream.shared &&
+	       !raftblk_ini_is_suspended(ini);
 }
 
 /* Can an owner run a service without leading? */
@@ -225,6 +243,8 @@ void raftblk_ini_lose(struct raftblk_initiator *ini, u64 now);
  * follows the gap.  It keeps its right until the last close, because its service may still run.
  */
 void raftblk_ini_spoil(struct raftblk_initiator *ini);
+/* The device has seen that it may cache no more, and after that raftblk_writeback_is_drained(). */
+void raftblk_ini_drained(struct raftblk_initiator *ini, u64 now);
 /* A client that may sleep: something is about to happen, so look for the leader. */
 void raftblk_ini_stir(struct raftblk_initiator *ini, u64 now);
 /* While @on, this owner lets other nodes open. */
@@ -342,6 +362,11 @@ bool raftblk_forward_poll(struct raftblk_initiator *ini, const struct raftblk_ro
 			  u32 ready, struct raftblk_msg *m);
 /* Is the right being given back, to a leader that answers? */
 bool raftblk_forward_closes(const struct raftblk_initiator *ini);
+
+/* suspend.c */
+/* The leader wants to share the volume.  It asks again and again until it has. */
+void raftblk_ini_suspend(struct raftblk_initiator *ini);
+void raftblk_suspension_step(struct raftblk_initiator *ini);
 
 /* move.c */
 /* Set move.wanted, if the volume allows that. */

@@ -62,6 +62,17 @@ struct raftblk_lease {
 };
 
 /**
+ * struct raftblk_suspension - this machine caches no more writes under @version of its row
+ * @asked_at: when a leader last asked for that
+ * @drained: all cached writes are committed, too
+ */
+struct raftblk_suspension {
+	u64 version;
+	u64 asked_at;
+	bool drained;
+};
+
+/**
  * struct raftblk_ownership - this machine's right to write
  * @committed: the owner according to the committed entries
  * @openers: how often the device is open for writing here
@@ -97,6 +108,7 @@ struct raftblk_ownership {
 	struct raftblk_lease lease;
 	struct raftblk_service service;
 	u64 standby_until;
+	struct raftblk_suspension suspension;
 };
 
 /**

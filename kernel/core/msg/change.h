@@ -9,6 +9,8 @@
 #include "../format/lock.h"
 #include "wire_change.h"
 
+#define RAFTBLK_NO_EPOCH	(~0ULL)
+
 /**
  * struct raftblk_asker - what the one who asks for a change has proved in the handshake
  * @kind: RAFTBLK_ASKER_SELF: the change has not come over the network
@@ -45,7 +47,9 @@ struct raftblk_asker {
  * @writeback: CACHE: writes may complete before they are committed
  * @shared: SHARE: several machines may write.  If not, a shard needs the root's owner in @to, with
  *	the id under which it writes there, or 0
- * @epoch: SHARE, for a shard: the root's newest token.  An owner with a lower epoch loses its right
+ * @epoch: SHARE, for a shard: the root's newest token.  An owner with a lower epoch loses its
+ *	right.  To share a root: the epoch that all shards were told, or RAFTBLK_NO_EPOCH.  If the
+ *	volume has had a cache, it has to be the newest token.  The tool of release 0.4 gives 0
  * @by: FENCE: node id of the member that asks, or 0
  * @if_idle: FENCE: refuse if @to has the device open for writing
  * @copies: REMOVE, in a pool: so many voters have to stay.  0: as many as the superblock says
@@ -124,7 +128,8 @@ struct raftblk_asker {
  * - UPGRADE: -EPROTONOSUPPORT: member @who lacks one of the features; -EHOSTDOWN: member @who is
  *   away; -EINVAL: one of the features needs another one; -E2BIG: the sections are full
  * - ELECTION, FENCE, UNFENCE, SHARE, KEYS, CACHE: -EOPNOTSUPP: the volume lacks the feature
- * - SHARE, CACHE: -EMEDIUMTYPE: the volume would be shared and have a write cache
+ * - SHARE, CACHE: -EMEDIUMTYPE: the volume would be shared and have a write cache, and the leader,
+ *   the writer or the asker cannot suspend that.  It is older than release 0.5
  * - CLIENT: -EOPNOTSUPP: the volume lacks the feature; -EEXIST: another client has the name;
  *   -ENOSPC: there are too many clients; -ENOENT: there is no client @to; -EKEYEXPIRED: the
  *   volume has got a new secret before the client has attached, so ADD it again
@@ -134,7 +139,8 @@ struct raftblk_asker {
  * - FENCE: -EACCES: member @by is fenced itself; -ETXTBSY: see @if_idle
  * - UNFENCE: -ESTALE: member @who is fenced by the committed entry @room, not by @fenced_at.  So
  *   with a @fenced_at of 0, UNFENCE only asks
- * - SHARE: -EBUSY: a service, or a keeper, has the volume; -ETXTBSY: several machines write
+ * - SHARE: -EBUSY: a service, or a keeper, has the volume; -ETXTBSY: several machines write;
+ *   -ESTALE: see @epoch
  * - LOCK: -EOPNOTSUPP: the volume lacks the feature; -ENOENT: that node may not hold locks; -EBUSY:
  *   a process on member @who holds it; -ENOSPC, -E2BIG: there is no room for another lock;
  *   -ENOLCK: the one who asks for a confirmation does not hold it

@@ -379,7 +379,9 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		       BITS(wish.blind, flags, RAFTBLK_MSG_F_BLIND),
 		       BITS(wish.holding, flags, RAFTBLK_MSG_F_HOLDING),
 		       BITS(wish.stalled, flags, RAFTBLK_MSG_F_STUCK),
-		       BITS(wish.shared, flags, RAFTBLK_MSG_F_SHARED)),
+		       BITS(wish.shared, flags, RAFTBLK_MSG_F_SHARED),
+		       BITS(wish.suspends, flags, RAFTBLK_MSG_F_SUSPEND),
+		       BITS(wish.drained, flags, RAFTBLK_MSG_F_DRAINED)),
 	},
 	[RAFTBLK_MSG_PROGRESS] = {
 		"PROGRESS", CONTROL, .from_guest = true, .says = RAFTBLK_SAYS_COMMITTED,
@@ -391,7 +393,8 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		       WORD(progress.owner, chunk),
 		       BITS(progress.shared, flags, RAFTBLK_MSG_F_SHARED),
 		       BITS(progress.waits, flags, RAFTBLK_MSG_F_WAITS),
-		       BITS(progress.again, flags, RAFTBLK_MSG_F_AGAIN)),
+		       BITS(progress.again, flags, RAFTBLK_MSG_F_AGAIN),
+		       BITS(progress.suspend, flags, RAFTBLK_MSG_F_SUSPEND)),
 	},
 	[RAFTBLK_MSG_SUBMIT] = {
 		"SUBMIT", DATA, .from_user = true, .says = RAFTBLK_SAYS_REQUEST,

@@ -302,6 +302,8 @@ enum raftblk_wish_kind {
  * @token, @wait_ms, @ready: 0, or the owner with this token asks for a lease, and for this notice
  * @wary: the open is that of a service
  * @standby: the sender would take the service
+ * @suspends: the sender suspends its write cache if it is asked to.  Releases before 0.5 do not
+ * @drained: its cache is empty, and stays so while its row has @version
  */
 struct raftblk_msg_wish {
 	u64 version;
@@ -318,6 +320,8 @@ struct raftblk_msg_wish {
 	bool holding;
 	bool stalled;
 	bool shared;
+	bool suspends;
+	bool drained;
 };
 
 /**
@@ -329,6 +333,7 @@ struct raftblk_msg_wish {
  * @shared: the volume is shared
  * @waits: writes of the receiver wait for room in the log
  * @again: there was no room for a GET of the receiver, and there is now
+ * @suspend: the volume is about to be shared, so the receiver has to suspend its write cache
  *
  * A status refuses the open whose nonce is in ctx.
  */
@@ -340,6 +345,7 @@ struct raftblk_msg_progress {
 	bool shared;
 	bool waits;
 	bool again;
+	bool suspend;
 };
 
 /**

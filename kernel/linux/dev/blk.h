@@ -65,6 +65,9 @@ u32 raftblk_blk_lost_writes(struct raftblk_volume *vol);
 /* Pass the requests on grp->submitted to the replica, or fail them if the replica was stopped. */
 void raftblk_blk_take(struct raftblk_group *grp);
 
+/* After raftblk_publish_state(): tell the core if a suspended cache has become empty.  Has it? */
+bool raftblk_blk_report_drained(struct raftblk_group *grp);
+
 /* Have enough requests come for the worker to take them now?  See raftblk_replica_gather(). */
 bool raftblk_blk_is_due(struct raftblk_group *grp);
 /* Make raftblk_blk_is_due() true, however few requests there are. */

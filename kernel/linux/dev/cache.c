@@ -55,6 +55,22 @@ void raftblk_cache_down(struct raftblk_volume *vol)
 		wait_event_idle_timeout(vol->disk->room, cache_try_close(vol), DOWN_PATIENCE);
 }
 
+/* C6.  Whoever takes the lock after this sees the published may_cache, and caches nothing. */
+bool raftblk_blk_report_drained(struct raftblk_group *grp)
+{
+	struct raftblk_volume *vol = grp->vol;
+	bool drained;
+
+	if (likely(!raftblk_ini_drains(grp->ini)))
+		return false;
+	spin_lock(&vol->cache_lock);
+	drained = !vol->cache || raftblk_writeback_is_drained(vol->cache);
+	spin_unlock(&vol->cache_lock);
+	if (drained)
+		raftblk_ini_drained(grp->ini, raftblk_now());
+	return drained;
+}
+
 u32 raftblk_blk_lost_writes(struct raftblk_volume *vol)
 {
 	u32 lost;

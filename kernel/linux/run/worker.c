@@ -186,6 +186,7 @@ static bool worker_round(struct raftblk_group *grp)
 		raftblk_roster_fetch(grp);
 	more = grp->ops->round(grp);
 	raftblk_publish_state(grp);
+	more |= raftblk_blk_report_drained(grp);
 	raftblk_report_publish(grp);
 	return more;
 }

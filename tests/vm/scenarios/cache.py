@@ -19,13 +19,10 @@ def settings(lab, node):
 
     expect('the default', node.status(VOLUME)['cache'], 'writethrough')
     expect_refusal(sets('cache=on'), 'writethrough or writeback')
-    expect_refusal(sets('cache=writeback', 'shared=yes'), 'a shared volume cannot')
-    expect('shared=yes', sets('shared=yes').rc, 0)
-    expect_refusal(sets('cache=writeback'), 'first set shared=no')
-    expect('both change', sets('cache=WriteBack', 'shared=no').rc, 0)
-    expect_refusal(sets('shared=yes'), 'first set cache=writethrough')
-    expect('both change back', sets('shared=yes', 'cache=writethrough').rc, 0)
-    expect('shared=no', sets('shared=no').rc, 0)
+    expect('both change', sets('cache=WriteBack', 'shared=yes').rc, 0)
+    expect('status says that the cache rests',
+           'suspended' in node.raftblk('status', VOLUME, '--settings').out)
+    expect('both change back', sets('shared=no', 'cache=writethrough').rc, 0)
     with held_open(node):
         expect('set says when it begins', 'next mounted' in sets('cache=writeback').err)
         expect('a cache in an open device', has_cache(node), False)

@@ -108,6 +108,69 @@ int raftblk_unfence_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	return access_propose(rep, RAFTBLK_ACCESS_UNFENCE, c->to, c);
 }
 
+/* The owner's word holds for one version of its row.  Is that the one at the end of the log? */
+static bool is_owners_version(const struct raftblk_replica *rep, u64 version)
+{
+	const struct raftblk_writers *t = &rep->track.writers;
+
+	return version == raftblk_writers_find(t, t->owner.node)->version;
+}
+
+static int own_cache_drain(struct raftblk_replica *rep)
+{
+	raftblk_ini_suspend(&rep->ini);
+	return raftblk_ini_is_drained(&rep->ini) &&
+	       is_owners_version(rep, rep->ini.stream.row.version) ? 0 : -EAGAIN;
+}
+
+static int owner_drain(struct raftblk_replica *rep, struct raftblk_sender *s, int too_old)
+{
+	if (!s->wish.suspends)
+		return too_old;
+	s->suspend = true;
+	return s->wish.drained && is_owners_version(rep, s->wish.version) ? 0 : -EAGAIN;
+}
+
+/* A silent owner loses its right when it would for an open.  So its cached writes never land. */
+static void owner_end(struct raftblk_replica *rep)
+{
+	struct raftblk_entry e = raftblk_owner_entry(0, 0);
+	u64 index;
+
+	if (!raftblk_owner_blocks(rep) && !raftblk_replica_propose(rep, &e, &index))
+		rep->ini.busy = true;
+}
+
+/*
+ * C6.  Return 0 if no machine has a cached write that could still be committed, or may cache one.
+ * The owner may have some even if the cache has been switched off.  But that is all that an owner
+ * or an asker of release 0.4 can do, so it has to be enough for them.
+ *
+ * A right that has ended in a root may live on in a shard.  So the asker has to end those first,
+ * and name the epoch for which it has done so.
+ */
+static int cache_suspend(struct raftblk_replica *rep, const struct raftblk_change *c)
+{
+	const struct raftblk_writers *t = &rep->track.writers;
+	int too_old = rep->ini.writeback ? -EMEDIUMTYPE : 0;
+	u32 owner = t->owner.node;
+
+	if (!raftblk_sections_content(&rep->applied.sections, RAFTBLK_SECTION_CACHE))
+		return 0;
+	if (!t->owner.token)
+		return 0;	/* nobody has ever written */
+	if (raftblk_ini_is_root(&rep->ini) && c->epoch != t->owner.token && (c->epoch || too_old))
+		return c->epoch ? -ESTALE : too_old;
+	if (!owner)
+		return 0;
+	if (owner == rep->raft.id)
+		return own_cache_drain(rep);
+	if (raftblk_sender_is_heard(rep, owner))
+		return owner_drain(rep, raftblk_sender_find(rep, owner), too_old);
+	owner_end(rep);
+	return -EAGAIN;
+}
+
 /* A service must run on one machine only, and relies on the volume for that. */
 static int share_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
@@ -115,11 +178,9 @@ static int share_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 
 	if (serves < 0)
 		return serves;
-	if (rep->ini.writeback)
-		return -EMEDIUMTYPE;
 	if (serves || (rep->track.writers.owner.node == rep->raft.id && rep->ini.owner.wary))
 		return -EBUSY;
-	return access_propose(rep, RAFTBLK_ACCESS_SHARE, 0, c);
+	return cache_suspend(rep, c) ?: access_propose(rep, RAFTBLK_ACCESS_SHARE, 0, c);
 }
 
 static int unshare_begin(struct raftblk_replica *rep, struct raftblk_change *c)

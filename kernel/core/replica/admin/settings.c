@@ -67,10 +67,34 @@ int raftblk_election_begin(struct raftblk_replica *rep, struct raftblk_change *c
 	return choice_begin(rep, c, RAFTBLK_FEATURE_PAXOS, RAFTBLK_SECTION_ELECTION, c->paxos);
 }
 
+/*
+ * Only the last owner may not know yet that the volume is shared.  A member learns it before the
+ * setting, and a client with the setting.  But one of release 0.4 could begin to cache (C6).
+ */
+static int last_owner_check(struct raftblk_replica *rep)
+{
+	const struct raftblk_writers *t = &rep->track.writers;
+	const struct raftblk_writer *w;
+
+	for (w = t->row; w < t->row + t->nr; w++) {
+		if (w->token != t->owner.token || !raftblk_writer_writes(w) ||
+		    !raftblk_is_client(w->node))
+			continue;
+		if (raftblk_sender_is_heard(rep, w->node))
+			return raftblk_sender_find(rep, w->node)->wish.suspends ? 0 : -EMEDIUMTYPE;
+		return raftblk_replica_owner_holds(rep, w->node) ? -EAGAIN : -EMEDIUMTYPE;
+	}
+	return 0;
+}
+
 int raftblk_cache_mode_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
-	if (c->writeback && rep->track.writers.shared)
-		return -EMEDIUMTYPE;
+	int err = 0;
+
+	if (c->writeback && !rep->ini.writeback && rep->track.writers.shared)
+		err = last_owner_check(rep);
+	if (err)
+		return err;
 	return choice_begin(rep, c, RAFTBLK_FEATURE_CACHE, RAFTBLK_SECTION_CACHE, c->writeback);
 }
 

@@ -55,6 +55,7 @@ void raftblk_replica_view(const struct raftblk_replica *rep, struct raftblk_disk
 {
 	const struct raftblk_config *config = raft_config_committed(&rep->raft);
 	const struct raftblk_disk_keys *k = raftblk_replica_keys(rep);
+	bool suspended = rep->ini.writeback && rep->writers.shared;
 
 	memset(v, 0, sizeof(*v));
 	v->config_index = cpu_to_le64(config->index);
@@ -69,6 +70,7 @@ void raftblk_replica_view(const struct raftblk_replica *rep, struct raftblk_disk
 	v->shard_sectors = cpu_to_le64(rep->ini.roster.shard_sectors);
 	v->flags = cpu_to_le32((raftblk_keys_are_plain(k) ? RAFTBLK_VIEW_PLAIN : 0) |
 			       (rep->ini.writeback ? RAFTBLK_VIEW_WRITEBACK : 0) |
+			       (suspended ? RAFTBLK_VIEW_SUSPENDED : 0) |
 			       (rep->quiet.written ? RAFTBLK_VIEW_WRITTEN : 0) |
 			       (rep->params.slow_zeroes ? 0 : RAFTBLK_VIEW_DISCARDS));
 	memcpy(v->key, k->member, sizeof(v->key));

@@ -316,6 +316,8 @@ void raftblk_replica_owner_step(struct raftblk_replica *rep)
 		raftblk_confirm_step(&rep->ini);
 	if (rep->ini.owner.wary)
 		raftblk_own_lease_step(rep);
+	if (rep->ini.owner.suspension.version)
+		raftblk_suspension_step(&rep->ini);
 	wish_step(rep);
 	raftblk_grant_step(rep);
 	tell_consensus(rep);

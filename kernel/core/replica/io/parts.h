@@ -73,6 +73,7 @@ struct raftblk_leases {
  * @calls_since, @calls_term: since when its wishes have come to this follower, and in which term
  * @other_nonce, @other_seen_at: a right of its machine under another id, and when its open met that
  * @offer: it has to be told that this follower would read for it
+ * @suspend: the next answer asks it to suspend its write cache
  */
 struct raftblk_sender {
 	u32 node;
@@ -92,6 +93,7 @@ struct raftblk_sender {
 	u64 other_nonce;
 	u64 other_seen_at;
 	bool offer;
+	bool suspend;
 };
 
 /* @until: all senders count as silent from then on */

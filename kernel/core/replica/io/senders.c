@@ -154,10 +154,12 @@ static void progress_fill(struct raftblk_replica *rep, struct raftblk_sender *s,
 		.shared = rep->writers.shared,
 		.waits = s->queued,
 		.again = may_ask_again(rep, s),
+		.suspend = s->suspend,
 	};
 	if (s->owed && s->wish.clock)
 		raftblk_lease_answer(rep, s, m);
 	s->turned_away &= !m->progress.again;
+	s->suspend = false;
 	s->owed = false;
 	s->told_version = w->version;
 	s->told_count = w->count;
