@@ -4,7 +4,7 @@
 import migration
 from _cache import has_cache, switch_on
 from _clients import add, attach
-from _common import expect, finish, form
+from _common import VOLUME, expect, finish, form
 
 LAB = {'nodes': 3, 'disk': '96M', 'systemd': [1, 2], 'slow': 2, 'mem': 640,
        'packages': ['libvirt-daemon-system', 'qemu-system-x86', 'apparmor', 'dbus',
@@ -13,7 +13,7 @@ TIMEOUT = 1800
 LONG = True
 VARIANTS = {
     'migration_cache': {
-        'TITLE': 'The same on a volume with cache=writeback.',
+        'TITLE': 'The same with cache=writeback.  For some migrations, the volume is shared.',
         'ARGS': {'cache': True}},
 }
 
@@ -29,9 +29,15 @@ def there_and_back(lab, cache=False):
     migration.type_chapter(hosts, 'Prepare the hosts')
     migration.type_chapter(hosts, 'Make a guest')
     guest.writes_on(source)
-    for _ in range(lab.times(6, 2)):
+    for number in range(lab.times(6, 2)):
+        # Both ways, as Proxmox does it.
+        shares = cache and number % 4 in (0, 3)
         lab.say(f'migration to {target.name}')
+        if shares:
+            hosts[0].raftblk('set', VOLUME, 'shared=yes')
         migration.migrate(source, target)
+        if shares:
+            hosts[0].raftblk('set', VOLUME, 'shared=no')
         guest.writes_on(target)
         expect('the device has a cache', has_cache(target), cache)
         source, target = target, source
