@@ -68,6 +68,9 @@ u32 raftblk_blk_lost_writes(struct raftblk_volume *vol);
  */
 void raftblk_blk_take(struct raftblk_group *grp, bool all);
 
+/* After raftblk_publish_state(): tell the core if a suspended cache has become empty.  Has it? */
+bool raftblk_blk_report_drained(struct raftblk_group *grp);
+
 /* Have enough requests come for the worker to take them now?  See raftblk_replica_gather(). */
 bool raftblk_blk_is_due(struct raftblk_group *grp);
 /* Make raftblk_blk_is_due() true, however few requests there are. */
