@@ -355,6 +355,7 @@ REPLICA_TEST(gather_own, "the leader's writes do not wait behind those of other 
 		req[i] = writes(W2, 8 * i, 0xaa);
 	check(W1->rep.log.last == W1->rep.raft.commit + ARRAY_SIZE(req));
 	check(!raftblk_replica_gather(&W1->rep));
+	check(raftblk_replica_gather(&W2->rep) == ARRAY_SIZE(req) / 4);
 	W1->data_lost_to = 0;
 	pass(3000);
 	for (i = 0; i < ARRAY_SIZE(req); i++)

@@ -50,14 +50,15 @@ bool raftblk_ckpt_is_wanted(const struct raftblk_replica *rep)
 }
 
 /*
- * Has nothing been applied for a while?  A device that is probed gets its flushes anyway, so there
- * the end of a batch does not count while the next one is under way.
+ * Has nothing been applied for a while?  A device that is probed gets its flushes anyway, and a slow
+ * flush holds the log up.  There, the end of a batch does not count while the next is under way.
  */
 static bool is_idle(struct raftblk_replica *rep)
 {
 	u64 moved_at = max(rep->apply.ended_at, rep->lost.moved_at);
 
-	if (rep->params.probe_ns && rep->apply.nr_batch && !(rep->wishes & RAFTBLK_WISH_NEWS))
+	if ((rep->params.probe_ns || rep->timing.flush_ns) && rep->apply.nr_batch &&
+	    !(rep->wishes & RAFTBLK_WISH_NEWS))
 		return false;
 	return raftblk_due(rep, moved_at + rep->params.idle_ckpt_ns);
 }

@@ -26,19 +26,21 @@ int raftblk_local_check(struct raftblk_initiator *ini, const struct raftblk_req 
 
 /*
  * Return how many new writes the worker may hold back, so that they go into one record and one
- * message.  This is a quarter of the usual number of uncommitted entries, so that most writes are
+ * message.  This is a quarter of the usual number of uncommitted writes, so that most writes are
  * always under way.  No write is held back for long: the worker asks again after each event, and
  * gets 0 when this member's own writes are committed.  If no event comes, the worker takes the
  * writes after a tick of the kernel's clock.
  */
 u32 raftblk_replica_gather(struct raftblk_replica *rep)
 {
-	u64 open = rep->log.last - rep->raft.commit;
+	const struct raftblk_stream *s = &rep->ini.stream;
+	bool leads = raft_leads(&rep->raft);
+	u64 open = leads ? rep->log.last - rep->raft.commit : s->number - min(s->number, s->row.count);
 	u32 usual = rep->local.usual - DIV_ROUND_UP(rep->local.usual, 32);
 
 	rep->local.usual = max_t(u64, usual, min_t(u64, open, 4 * RAFTBLK_GATHER_MAX));
-	if (list_empty(&rep->ini.write.proposed) || !raft_leads(&rep->raft) ||
-	    raftblk_replica_halted(rep))
+	if (list_empty(&rep->ini.write.proposed) || raftblk_replica_halted(rep) ||
+	    (!leads && !raftblk_forward_hears(&rep->ini)))
 		return 0;
 	return rep->local.usual / 4;
 }
