@@ -75,7 +75,7 @@ static void count_message(const struct node *n, const struct raftblk_msg *m)
 {
 	const struct raftblk_req *req;
 
-	if (m->type == RAFTBLK_MSG_TIMEOUT_NOW && raftblk_disk_is_slow(&n->rep))
+	if (m->type == RAFTBLK_MSG_TIMEOUT_NOW && n->rep.now < n->rep.slow.until)
 		COUNT(slow_leaders);
 	if (m->type != RAFTBLK_MSG_GET || !m->get.commit)
 		return;

@@ -102,15 +102,80 @@ REPLICA_TEST(lend_lease, "the answer to a lent read does not count once the leas
 	ended(req, 0);
 }
 
-REPLICA_TEST(lend_differ, "nothing is lent while verify has found a difference")
+static u32 reads_lent_by(struct world *w)
 {
-	u32 others;
+	u32 before = reads(W1) + reads(W2) + reads(W3) - reads(w);
 
+	for_each_world(each)
+		timed_disk[each->id].read = each == w ? 10 : 1;
+	timed_load(w, READ, 4, 500);
+	return reads(W1) + reads(W2) + reads(W3) - reads(w) - before;
+}
+
+static void verify(struct world *w)
+{
+	check(!raftblk_replica_verify(&w->rep, now, false, 0));
+	for (u32 ms = 0; ms < 10000 && w->rep.verify.state != RAFTBLK_VERIFY_OFF; ms++)
+		timed_pass(1);
+	timed_pass(200);
+}
+
+REPLICA_TEST(lend_differ, "after verify has found a difference, no leader lends until it finds none")
+{
 	start_lending();
-	W1->rep.verify.differ = 1;
-	others = reads(W2) + reads(W3);
-	timed_load(W1, READ, 4, 500);
-	check(others && reads(W2) + reads(W3) == others);
+	W3->data[0] ^= 1;
+	verify(W1);
+	check(W1->rep.verify.differ == 1 && !reads_lent_by(W1));
+
+	raftblk_ini_close(&W1->rep.ini, now);
+	timed_pass(3000);
+	raft_transfer(&W1->rep.raft, now, 2);
+	timed_pass(3000);
+	check(raft_leads(&W2->rep.raft) && !reads_lent_by(W2));
+
+	W3->data[0] ^= 1;
+	verify(W2);
+	check(reads_lent_by(W2));
+}
+
+static void probed(struct raftblk_replica_params *p)
+{
+	p->probe_ns = 1000 * MS;
+}
+
+/* Return the first byte of block 0, which goes to a follower first. */
+static u8 lent_byte(void)
+{
+	struct world *to;
+	struct raftblk_req *req = lent_read(&to);
+	u8 byte;
+
+	timed_pass(20);
+	byte = *(u8 *)(req + 1);
+	ended(req, 0);
+	return byte;
+}
+
+REPLICA_TEST(lend_unprobed, "a follower does not answer with a block that its thin pool may have dropped")
+{
+	struct raftblk_req *req;
+	u32 own;
+
+	timed_start(fast, probed);
+	timed_disk[1].read = 10;
+	timed_load(W1, READ, 1, 500);
+	W2->rep.save.begun_at = W3->rep.save.begun_at = now;	/* as after a probe */
+	req = submit(W1, RAFTBLK_OP_WRITE, 0, 8, 0xaa);
+	timed_pass(450);
+	ended(req, 0);
+	W2->data[0] = W3->data[0] = 0;
+	check(lent_byte() == 0xaa);
+
+	W2->data[0] = W3->data[0] = 0xaa;
+	timed_pass(2000);
+	timed_load(W1, READ, 1, 100);
+	own = reads(W1);
+	check(lent_byte() == 0xaa && reads(W1) == own);
 }
 
 static void of_release_0_4(struct raftblk_replica_params *p)

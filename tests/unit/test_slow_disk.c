@@ -116,3 +116,12 @@ REPLICA_TEST(slow_in_turn, "disks that are slow in turn cause no stream of hand-
 	}
 	check(W1->rep.raft.term == term + 1);
 }
+
+REPLICA_TEST(slow_service, "a service without a lease gets leadership, however slow its disk is")
+{
+	hand_over();
+	timed_pass(20000);
+	W1->rep.ini.owner.wary = true;
+	timed_pass(3000);
+	check(raft_leads(&W1->rep.raft) && !says_slow(W2, 1));
+}

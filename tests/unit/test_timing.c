@@ -127,3 +127,15 @@ REPLICA_TEST(no_rounds, "a thin volume on a disk that needs no flush has no roun
 		check(!W1->rep.timing.flush_ns);
 	}
 }
+
+REPLICA_TEST(rounds_burst, "a write that follows a burst does not wait for more")
+{
+	timed_start((struct timed_disk){ .write = 1, .flush = 20 }, without_fua);
+	writes_of_flush(32);
+	timed_load(W1, WRITE, 1, 100);
+	for (u32 i = 0; i < 5; i++) {
+		timed_load(W1, WRITE, 16, 1);
+		timed_load(W1, WRITE, 1, 1);
+		check(W1->rep.timing.flush_ns && timed_longest_ms == 21);
+	}
+}

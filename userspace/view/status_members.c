@@ -37,8 +37,6 @@ static const char *member_state(struct nl_volume *vol, struct nl_member *m)
 		return "removed";
 	if (m->self && observe_own(vol) == RAFTBLK_COPY_SUPERSEDED)
 		return "runs elsewhere";
-	if (m->self && troubles & RAFTBLK_TROUBLE_DISK_SLOW)
-		return "this machine, disk too slow to lead";
 	if (m->self)
 		return vol->has.catchup ? "this machine, catching up" : "this machine";
 	if (health_other_version(m))
@@ -49,8 +47,6 @@ static const char *member_state(struct nl_volume *vol, struct nl_member *m)
 		return "disk does not answer";
 	if (troubles & (RAFTBLK_TROUBLE_STALLED | RAFTBLK_TROUBLE_DEAF))
 		return "stores nothing";
-	if (troubles & RAFTBLK_TROUBLE_DISK_SLOW)
-		return "disk too slow to lead";
 	if (m->connected_control && m->connected_data)
 		return m->incomplete ? "catching up" : "connected";
 	return "not connected here";
@@ -118,6 +114,8 @@ static void member_row(struct table *t, struct nl_volume *vol, struct nl_member 
 	table_add(t, ADDRESS, strchr(ip, ':') ? "[%s]:%" PRIu64 : "%s:%" PRIu64, ip, addr->port);
 	add_part(t, vol, m);
 	table_add(t, STATE, "%s", member_state(vol, m));
+	if (observe_member(vol, m).troubles & RAFTBLK_TROUBLE_DISK_SLOW)
+		table_add(t, STATE, ", disk too slow to lead");
 	if (vol->groups)
 		table_add(t, LAST, "%" PRIu64, m->copies);
 	else

@@ -258,6 +258,8 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		       WORD(heartbeat.owner_token, chunk),
 		       WORD(heartbeat.owner_node, status),
 		       BITS(heartbeat.behind, flags, RAFTBLK_MSG_F_BEHIND),
+		       BITS(heartbeat.differ, flags, RAFTBLK_MSG_F_DIFFER),
+		       BITS(heartbeat.equal, flags, RAFTBLK_MSG_F_EQUAL),
 		       BITS(heartbeat.quiet, flags, RAFTBLK_MSG_F_QUIET)),
 	},
 	[RAFTBLK_MSG_HEARTBEAT_RESP] = {

@@ -153,6 +153,7 @@ struct raftblk_msg_vote_resp {
  * @owner_token, @owner_node: index and owner of the newest committed OWNER entry
  * @behind: the leader's log lacks what the receiver needs
  * @quiet: the next heartbeat may take long, see raft_quiet.c
+ * @differ, @equal: verify has found that the copies differ; it has just found them equal
  */
 struct raftblk_msg_heartbeat {
 	u64 commit;
@@ -162,6 +163,8 @@ struct raftblk_msg_heartbeat {
 	u32 owner_node;
 	bool behind;
 	bool quiet;
+	bool differ;
+	bool equal;
 };
 
 /**

@@ -131,6 +131,7 @@ struct raftblk_ckpt *raftblk_ckpt_begin(struct raftblk_replica *rep)
 	raftblk_ckpt_grant(rep, RAFTBLK_WISH_NEWS | RAFTBLK_WISH_KEYS);
 	raftblk_catchup_ckpt_fill(rep, &rep->save.ckpt);
 	rep->save.begun_at = rep->now;
+	rep->save.probing = rep->applied.index;
 	rep->save.map_next = 0;
 	rep->save.state = RAFTBLK_CKPT_MAPPING;
 	return &rep->save.ckpt;
@@ -247,12 +248,14 @@ void raftblk_replica_flushed(struct raftblk_replica *rep, u64 now, int status)
 	raftblk_disk_ended(rep, now, RAFTBLK_ACT_FLUSH);
 	if (status) {
 		raftblk_replica_fault(rep, status);
-	} else if (rep->save.state == RAFTBLK_CKPT_FLUSHING) {
-		rep->save.state = RAFTBLK_CKPT_WANT_WRITE;
-	} else if (rep->save.state == RAFTBLK_CKPT_PROBING) {
-		rep->save.probed = rep->save.probing;
-		rep->save.state = RAFTBLK_CKPT_IDLE;
+		return;
 	}
+	if (rep->save.state == RAFTBLK_CKPT_FLUSHING)
+		rep->save.state = RAFTBLK_CKPT_WANT_WRITE;
+	else if (rep->save.state == RAFTBLK_CKPT_PROBING)
+		rep->save.state = RAFTBLK_CKPT_IDLE;
+	rep->save.probed = rep->save.probing;
+	raftblk_pending_applied(&rep->apply.unprobed, rep->save.probed);
 }
 
 void raftblk_replica_ckpt_written(struct raftblk_replica *rep, u64 now, int status)

@@ -29,7 +29,7 @@ struct raftblk_idle {
  * @urgent: nothing else may be written or sent before the next checkpoint is durable, because this
  *	member has just started, or has heard from others that it has lost entries
  * @begun_at: when the last checkpoint began, or the last flush without one
- * @probing, @probed: the last entry that such a flush covers, and the same for one that has ended
+ * @probing, @probed: the last entry that its flush covers, and the same for one that has ended
  * @map_next: the next block of the version map to check for changes that have to be written
  * @map_writing: number of map blocks that are being written
  */

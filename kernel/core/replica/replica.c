@@ -142,8 +142,10 @@ static void receive_consensus(struct raftblk_replica *rep, u64 now, const struct
 	}
 	raftblk_ckpt_check_loss(rep);
 	raftblk_replica_track(rep);
-	if (m->type == RAFTBLK_MSG_HEARTBEAT)
+	if (m->type == RAFTBLK_MSG_HEARTBEAT) {
 		raftblk_replica_owner_told(rep, m->heartbeat.owner_node, m->heartbeat.owner_token);
+		raftblk_lend_warned(rep, m);
+	}
 	if (m->type == RAFTBLK_MSG_HEARTBEAT_RESP)
 		heartbeat_answered(rep, m);
 }
@@ -377,6 +379,8 @@ static bool owed_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg
 	u32 i;
 
 	if (raft_poll(&rep->raft, rep->now, ready, m)) {
+		if (m->type == RAFTBLK_MSG_HEARTBEAT)
+			raftblk_lend_warn(rep, m);
 		if (m->type != RAFTBLK_MSG_HEARTBEAT_RESP)
 			return true;
 		raftblk_zeroes_tell(rep, m);

@@ -271,10 +271,13 @@ struct raftblk_replica {
 
 #define raftblk_replica_of(i)	container_of(i, struct raftblk_replica, ini)
 
-/* Has this member given up leadership because of its disk, and not kept up for long since? */
+/*
+ * Has this member given up leadership because of its disk, and not kept up for long since?  Not if
+ * it leads all the same, for example because the transfer has failed.
+ */
 static inline bool raftblk_disk_is_slow(const struct raftblk_replica *rep)
 {
-	return rep->now < rep->slow.until;
+	return rep->now < rep->slow.until && rep->raft.role != RAFT_LEADER;
 }
 
 /* On a thin volume: how far is @sector of the lower device from the start of its chunk? */

@@ -22,11 +22,6 @@
  */
 #define GATHER_DUE	(RAFTBLK_GATHER_MAX + 1)
 
-/*
- * Each request to the worker counts for at least this many bytes in the budget.
- * So the number of requests is limited as well.  Reads past the worker count only for pages.
- */
-#define CHARGE_MIN	(32U << 10)
 /* However large a request to zero is, it takes about as long as the write of this much. */
 #define CHARGE_MAX	(RAFTBLK_ZERO_SECTORS << SECTOR_SHIFT)
 
@@ -159,8 +154,9 @@ void raftblk_blk_resume(struct raftblk_blk_req *br)
 static bool blk_prepare(struct raftblk_blk_req *br)
 {
 	bool write = br->req.op == RAFTBLK_OP_WRITE;
-	u32 bytes = br->req.op == RAFTBLK_REQ_READ ? CHARGE_MIN :
-		    clamp_t(u32, PAGE_ALIGN(br->req.nsect << SECTOR_SHIFT), CHARGE_MIN, CHARGE_MAX);
+	u32 bytes = br->req.op == RAFTBLK_REQ_READ ? RAFTBLK_CHARGE_MIN :
+		    clamp_t(u32, PAGE_ALIGN(br->req.nsect << SECTOR_SHIFT), RAFTBLK_CHARGE_MIN,
+			    CHARGE_MAX);
 
 	if (!br->charged && !raftblk_budget_try(br, bytes)) {
 		if (br->bio->bi_opf & REQ_NOWAIT)

@@ -91,17 +91,23 @@ static void plain_ended(struct bio *clone)
 	clone_ended(clone);
 }
 
-/* Would the worker lend this read to a follower?  Then it takes a place of that follower's share. */
-static bool is_to_be_lent(const struct raftblk_pass *pass)
+/*
+ * Would the worker lend this read to a follower?  Then it takes a place of that follower's share.
+ * It must not wait for the budget, because that may be full of writes.
+ */
+static bool is_to_be_lent(struct raftblk_blk_req *br)
 {
-	return may_be_lent(pass) && atomic_dec_if_positive(&pass->copy->lend_room) >= 0;
+	atomic_t *room = &br->pass.copy->lend_room;
+
+	return atomic_read(room) > 0 && may_be_lent(&br->pass) &&
+	       raftblk_budget_try(br, RAFTBLK_CHARGE_MIN) && atomic_dec_if_positive(room) >= 0;
 }
 
 static bool plain_read(struct raftblk_blk_req *br)
 {
 	br->pass = (struct raftblk_pass){ .copy = raftblk_copy_of(br->grp) };
 	br->pass.until = RAFTBLK_NEVER;
-	return pass_get(&br->pass, &br->req) && !is_to_be_lent(&br->pass) &&
+	return pass_get(&br->pass, &br->req) && !is_to_be_lent(br) &&
 	       pass_submit(&br->pass, &br->clone, plain_ended);
 }
 

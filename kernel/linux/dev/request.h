@@ -76,6 +76,12 @@ void raftblk_blk_resume(struct raftblk_blk_req *br);
 
 /* budget.c */
 
+/*
+ * Each request to the worker counts for at least this many bytes in the budget.
+ * So the number of requests is limited as well.  Reads past the worker count only for pages.
+ */
+#define RAFTBLK_CHARGE_MIN	(32U << 10)
+
 /* Count a request in the budget.  Return false if it would have to wait. */
 bool raftblk_budget_try(struct raftblk_blk_req *br, u32 bytes);
 void raftblk_budget_wait(struct raftblk_blk_req *br, u32 bytes);

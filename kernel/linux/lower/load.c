@@ -562,6 +562,9 @@ static int start_replica(struct raftblk_copy *copy, const struct raftblk_vote *v
 		goto err_free;
 	params.once = copy->once;
 	params.probe_ns = raftblk_probe_place(copy) ? PROBE_NS : 0;
+	/* Without the probe, a copy cannot vouch that its thin pool has kept a write. */
+	if (copy->thin && !params.probe_ns)
+		params.lend_sectors = 0;
 	if (copy->thin && !copy->log_dev)
 		params.thin_sectors = bdev_discard_granularity(raftblk_lower_bdev(copy)) >>
 				      SECTOR_SHIFT;

@@ -117,6 +117,8 @@ void raftblk_verify_end(struct raftblk_replica *rep, int status)
 	rep->verify.state = RAFTBLK_VERIFY_OFF;
 	rep->verify.status = status;
 	rep->verify.ended_at = rep->now;
+	if (!status || rep->verify.differ != rep->verify.mended)
+		raftblk_lend_verified(rep, rep->verify.differ != rep->verify.mended);
 	raftblk_replica_event3(rep, RAFTBLK_EVENT_VERIFY_END, status, rep->verify.differ,
 			       rep->verify.mended);
 }

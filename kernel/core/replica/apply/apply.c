@@ -180,6 +180,8 @@ static void batch_take(struct raftblk_replica *rep, struct raftblk_entry *e)
 		raftblk_vmap_set(rep->vmap, e->sector, e->nsect, ap->next);
 	else
 		raftblk_vmap_discard(rep->vmap, e->sector, e->nsect, ap->next);
+	if (rep->params.probe_ns)
+		raftblk_pending_add(&ap->unprobed, e, ap->next);
 	rep->apply.users->applying(rep, e, ap->next);
 	if (rep->once)
 		raftblk_switch_plan(rep, e, ap->next);
@@ -227,6 +229,7 @@ static void batch_begin(struct raftblk_replica *rep)
 
 	raftblk_due_clear_credit(rep);
 	raftblk_pending_turn(&ap->pending);
+	raftblk_pending_turn(&ap->unprobed);
 	batch_gather(rep);
 	ap->nr_batch = raftblk_batch_choose(ap->batch, ap->nr_batch, rep->params.thin_sectors,
 					    &ap->overlap);

@@ -36,6 +36,7 @@ void raftblk_pending_add(struct raftblk_pending *p, const struct raftblk_entry *
 void raftblk_pending_turn(struct raftblk_pending *p);
 /* All entries up to @index are applied. */
 void raftblk_pending_applied(struct raftblk_pending *p, u64 index);
+bool raftblk_pending_has(const struct raftblk_pending *p, u64 sector, u32 nsect);
 
 /* batch.c */
 u32 raftblk_batch_choose(struct raftblk_batch_item *item, u32 nr, bool thin, bool *overlap);

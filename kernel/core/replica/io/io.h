@@ -90,6 +90,11 @@ void raftblk_lend_step(struct raftblk_replica *rep);
 bool raftblk_lend_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
 /* Return false if the GOT @m answers no lent read. */
 bool raftblk_lend_got(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
+/* A verify of this leader has found a difference that is left, or has ended without one. */
+void raftblk_lend_verified(struct raftblk_replica *rep, bool differ);
+/* The leader passes that on in each HEARTBEAT. */
+void raftblk_lend_warn(const struct raftblk_replica *rep, struct raftblk_msg *m);
+void raftblk_lend_warned(struct raftblk_replica *rep, const struct raftblk_msg *m);
 /* Followers offer to read in each HEARTBEAT_RESP. */
 void raftblk_lend_tell(const struct raftblk_replica *rep, struct raftblk_msg *m);
 void raftblk_lend_told(struct raftblk_replica *rep, u32 slot, const struct raftblk_msg *m);

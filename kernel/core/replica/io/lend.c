@@ -45,11 +45,11 @@ static u32 room_of(const struct raftblk_replica *rep, u32 slot)
 	return most - min(most, b->reads);
 }
 
-/* Shards use all disks anyway.  If verify has found a difference, a follower may have wrong data. */
+/* Shards use all disks anyway.  A verify that runs may just have found a follower's data wrong. */
 static bool may_lend(const struct raftblk_replica *rep)
 {
-	return rep->lend.offered && !rep->super.shard && rep->verify.differ == rep->verify.mended &&
-	       raft_lease_valid(&rep->raft, rep->now);
+	return rep->lend.offered && !rep->super.shard && !rep->lend.differ &&
+	       rep->verify.state == RAFTBLK_VERIFY_OFF && raft_lease_valid(&rep->raft, rep->now);
 }
 
 u32 raftblk_lend_room(const struct raftblk_replica *rep)
@@ -208,6 +208,24 @@ static void deliver(struct raftblk_replica *rep, struct raftblk_req *req, struct
 	m->payload = NULL;
 }
 
+/* With EAGAIN, the follower is well, but does not vouch for these blocks yet. */
+static void take_answer(struct raftblk_replica *rep, struct raftblk_borrower *b,
+			struct raftblk_req *req, struct raftblk_msg *m)
+{
+	bool has_data = !m->status && m->get.sector == req->sector && m->bytes == req->nsect * 512;
+
+	if (has_data)
+		share_follows(rep, b, rep->now - req->sent_at);
+	else if (m->status == EAGAIN)
+		share_follows(rep, b, rep->now - req->sent_at + rep->lend.own_ns);
+	else
+		share_ends(rep, b);
+	if (has_data && answer_counts(rep, req))
+		deliver(rep, req, m);
+	else
+		raftblk_read_restart(&rep->ini, req);
+}
+
 bool raftblk_lend_got(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
 	struct raftblk_req *req;
@@ -217,24 +235,38 @@ bool raftblk_lend_got(struct raftblk_replica *rep, u32 slot, struct raftblk_msg 
 	list_for_each_entry(req, &rep->ini.read.waiting, link) {
 		if (req->state != RAFTBLK_REQ_LENT || req->round != m->ctx || req->borrower != m->from)
 			continue;
-		if (m->status || m->get.sector != req->sector || m->bytes != req->nsect * 512) {
-			share_ends(rep, &rep->owed[slot].borrower);
-			raftblk_read_restart(&rep->ini, req);
-		} else if (answer_counts(rep, req)) {
-			share_follows(rep, &rep->owed[slot].borrower, rep->now - req->sent_at);
-			deliver(rep, req, m);
-		} else {
-			raftblk_read_restart(&rep->ini, req);
-		}
+		take_answer(rep, &rep->owed[slot].borrower, req, m);
 		return true;
 	}
 	return false;
 }
 
+/* ---- who may be trusted with a read ---- */
+
+void raftblk_lend_verified(struct raftblk_replica *rep, bool differ)
+{
+	rep->lend.differ = differ;
+	rep->lend.verified_term = rep->raft.term;
+}
+
+/* All members remember what verify has found, because the next leader has to know it. */
+void raftblk_lend_warn(const struct raftblk_replica *rep, struct raftblk_msg *m)
+{
+	m->heartbeat.differ = rep->lend.differ;
+	m->heartbeat.equal = !rep->lend.differ && rep->lend.verified_term == rep->raft.term;
+}
+
+void raftblk_lend_warned(struct raftblk_replica *rep, const struct raftblk_msg *m)
+{
+	if (m->from == rep->raft.leader && m->term == rep->raft.term &&
+	    (m->heartbeat.differ || m->heartbeat.equal))
+		rep->lend.differ = m->heartbeat.differ;
+}
+
 void raftblk_lend_tell(const struct raftblk_replica *rep, struct raftblk_msg *m)
 {
 	m->ack.serves = rep->params.lend_sectors && raftblk_follower_serves(rep) &&
-			!rep->lost.list.nr && !raftblk_disk_is_slow(rep);
+			!rep->lost.list.nr && !rep->lend.differ && !raftblk_disk_is_slow(rep);
 }
 
 void raftblk_lend_told(struct raftblk_replica *rep, u32 slot, const struct raftblk_msg *m)

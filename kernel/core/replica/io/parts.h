@@ -134,11 +134,13 @@ struct raftblk_queue {
 /**
  * struct raftblk_round - leader: the writes that it has last appended together
  * @writes: how many were appended at @began_at; 0: the round has ended
+ * @deep: how many rounds in a row had many writes.  A burst before an fsync is not waited for
  * @expected, @until: the next round waits for so many writes, but no longer than until then
  */
 struct raftblk_round {
 	u64 began_at;
 	u32 writes;
+	u32 deep;
 	u32 expected;
 	u64 until;
 };
@@ -170,12 +172,16 @@ struct raftblk_slow {
  * @own_ns: how long small reads from the own disk have taken lately
  * @in_row: how many reads were lent since one of those ended
  * @offered: a follower has offered to read, and might be faster
+ * @differ: the last verify that this member has heard of has left a difference between the copies
+ * @verified_term: the last term in which its own verify has come to a result
  * @any: a read may be lent; @unsent: its GET may not be sent yet
  */
 struct raftblk_lending {
 	u64 own_ns;
 	u32 in_row;
 	bool offered;
+	bool differ;
+	u64 verified_term;
 	bool any;
 	bool unsent;
 };
@@ -184,6 +190,7 @@ struct raftblk_lending {
  * struct raftblk_served - a read for another machine
  * @data: its buffer; NULL: the place is free
  * @ctx, @token: from the GET
+ * @is_lent: the leader has lent it
  * @until: the read has ended, and is dropped if it cannot be sent before this time
  */
 struct raftblk_served {
@@ -191,6 +198,7 @@ struct raftblk_served {
 	struct raftblk_payload *data;
 	u64 ctx;
 	u64 token;
+	bool is_lent;
 	u64 until;
 };
 

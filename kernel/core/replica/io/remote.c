@@ -71,6 +71,7 @@ void raftblk_receive_get(struct raftblk_replica *rep, u32 slot, struct raftblk_m
 	rep->served.bytes += m->get.nsect * 512;
 	place->ctx = m->ctx;
 	place->token = m->get.token;
+	place->is_lent = m->get.commit;
 	place->until = 0;
 	place->req = (struct raftblk_req){
 		.op = RAFTBLK_REQ_READ,
@@ -110,6 +111,9 @@ static void got_fill(struct raftblk_replica *rep, struct raftblk_served *s, stru
 	m->get.sector = s->req.sector;
 	/* PROGRESS does not tell a member that its machine is fenced, so it needs this answer. */
 	m->status = s->req.status || raftblk_ban_is_committed(rep, s->req.peer) ? EIO : 0;
+	/* The thin pool may have dropped a write without an error.  The leader has its own copy. */
+	if (s->is_lent && raftblk_pending_has(&rep->apply.unprobed, s->req.sector, s->req.nsect))
+		m->status = m->status ?: EAGAIN;
 	if (m->status)
 		return;
 	for (at = 0; at < bytes; at += RAFTBLK_MAP_BYTES)

@@ -9,6 +9,7 @@
 #include "io.h"
 
 #define MANY		8		/* writes in a round that is worth waiting for */
+#define DEEP_ROUNDS	3		/* so many such rounds in a row show a deep queue */
 #define FULL_BYTES	(256U << 10)	/* so much need not wait for more */
 
 /* Return how many writes wait to be appended, or RAFTBLK_RECORD_MAX_ENTRIES if they fill a record. */
@@ -43,15 +44,16 @@ bool raftblk_round_waits(struct raftblk_replica *rep)
 			return true;
 		if (r->writes) {
 			r->expected = rep->raft.commit == rep->log.last ? r->writes + waiting : 0;
+			r->deep = r->expected < MANY ? 0 : min_t(u32, r->deep + 1, DEEP_ROUNDS);
 			r->until = rep->now + flush_ns / 8;
 			r->writes = 0;
 		}
 		/* Writes that another leader has cut are not counted, and may be there. */
 		if (!waiting)
 			return false;
-		if (r->expected >= MANY && waiting < r->expected && !raftblk_due(rep, r->until))
+		if (r->deep == DEEP_ROUNDS && waiting < r->expected && !raftblk_due(rep, r->until))
 			return true;
 	}
-	*r = (struct raftblk_round){ .began_at = rep->now, .writes = waiting };
+	*r = (struct raftblk_round){ .began_at = rep->now, .writes = waiting, .deep = r->deep };
 	return false;
 }

@@ -77,11 +77,17 @@ static u32 choose_successor(const struct raftblk_replica *rep)
 	return best && raftblk_config_quorum(&r->config, mask) ? best->id : 0;
 }
 
-/* Some owners have to lead.  And only the leader compares the copies, so a transfer would end that. */
+/* A service without a lease has to lead, however slow its disk is. */
+static bool must_lead(const struct raftblk_replica *rep)
+{
+	return rep->ini.owner.token && rep->ini.owner.wary && !raftblk_ini_serves(&rep->ini);
+}
+
+/* Only the leader compares the copies, so a transfer would end that. */
 static bool must_stay(const struct raftblk_replica *rep)
 {
-	return raftblk_only_leader_writes(rep) || rep->verify.state != RAFTBLK_VERIFY_OFF ||
-	       (rep->ini.owner.token && rep->ini.owner.wary && !raftblk_ini_serves(&rep->ini));
+	return raftblk_only_leader_writes(rep) || must_lead(rep) ||
+	       rep->verify.state != RAFTBLK_VERIFY_OFF;
 }
 
 /* Leadership may come back at once, for example because a writer reaches no other member. */
@@ -130,6 +136,6 @@ void raftblk_slow_step(struct raftblk_replica *rep)
 
 void raftblk_slow_tell(const struct raftblk_replica *rep, struct raftblk_msg *m)
 {
-	m->ack.slow = raftblk_disk_is_slow(rep);
-	m->ack.spare = rep->slow.spare && keeps_up(rep) && !m->ack.slow;
+	m->ack.slow = raftblk_disk_is_slow(rep) && !must_lead(rep);
+	m->ack.spare = rep->slow.spare && keeps_up(rep) && !raftblk_disk_is_slow(rep);
 }
