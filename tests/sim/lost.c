@@ -46,12 +46,13 @@ bool lost_here(const struct node *n, u64 sector)
 	return is_listed(n, sector / RAFTBLK_BLOCK_SECTORS);
 }
 
+/* A member that has left gets no more writes, so its list stays. */
 static bool anybody_lists(u32 group, u64 block)
 {
 	const struct node *n;
 
 	for_each_member(n, group)
-		if (n->up && is_listed(n, block))
+		if (n->up && !check_has_left(group, n->id) && is_listed(n, block))
 			return true;
 	return false;
 }

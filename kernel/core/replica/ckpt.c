@@ -50,8 +50,8 @@ bool raftblk_ckpt_is_wanted(const struct raftblk_replica *rep)
 }
 
 /*
- * Has nothing been applied for a while?  A device that is probed gets its flushes anyway, and a slow
- * flush holds the log up.  There, the end of a batch does not count while the next is under way.
+ * Has nothing been applied for a while?  A device that is probed gets its flushes anyway, and a
+ * slow flush holds the log up.  There, a batch that is under way counts as being applied.
  */
 static bool is_idle(struct raftblk_replica *rep)
 {
@@ -96,7 +96,7 @@ bool raftblk_replica_flush_covers(const struct raftblk_replica *rep, u64 sector)
 	return v->version[div64_u64(sector, v->extent_sectors)] <= flushed_index(rep);
 }
 
-/* A flush alone shows whether the device has kept its writes.  A checkpoint would write the maps. */
+/* A flush alone shows whether the device has kept its writes.  A checkpoint also writes maps. */
 static bool probe_next(struct raftblk_replica *rep, struct raftblk_action *a)
 {
 	if (!rep->params.probe_ns || rep->applied.index <= flushed_index(rep) ||
@@ -255,7 +255,7 @@ void raftblk_replica_flushed(struct raftblk_replica *rep, u64 now, int status)
 	else if (rep->save.state == RAFTBLK_CKPT_PROBING)
 		rep->save.state = RAFTBLK_CKPT_IDLE;
 	rep->save.probed = rep->save.probing;
-	raftblk_pending_applied(&rep->apply.unprobed, rep->save.probed);
+	raftblk_apply_probed(rep, rep->save.probed);
 }
 
 void raftblk_replica_ckpt_written(struct raftblk_replica *rep, u64 now, int status)

@@ -399,7 +399,7 @@ void raftblk_replica_read_done(struct raftblk_replica *rep, u64 now,
  * Call this regularly, because the replica uses it to check whether the disk answers.
  */
 void raftblk_replica_direct_reads(struct raftblk_replica *rep, u64 now, u32 busy, u64 ended);
-/* Some of them have ended.  Those of up to params.lend_sectors have taken a mean of @ns lately. */
+/* Some of them have ended.  Those of up to params.lend_sectors took a mean of @ns lately. */
 void raftblk_replica_direct_reads_took(struct raftblk_replica *rep, u64 ns);
 
 /* The mean time of reads, after one more that took @ns. */

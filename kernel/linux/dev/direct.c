@@ -7,7 +7,7 @@
  * because it saves two context switches, and with shards two messages.  The worker publishes a gate
  * that says whether this is allowed; struct raftblk_read_gate explains why it is safe.  If the read
  * fails, or if the copy may no longer lead when it ends, the worker reads again.
- * While followers would answer sooner than this disk, some reads go to the worker, which lends them.
+ * While followers would answer sooner than this disk, the worker gets some reads, and lends them.
  */
 #include <linux/slab.h>
 
@@ -64,8 +64,9 @@ static void pass_check(struct raftblk_pass *pass, struct bio *bio)
 		return;
 	}
 	if (may_be_lent(pass))
-		WRITE_ONCE(copy->direct_ns, raftblk_read_mean(READ_ONCE(copy->direct_ns),
-							      min_t(u64, now - pass->began_at, S32_MAX)));
+		WRITE_ONCE(copy->direct_ns,
+			   raftblk_read_mean(READ_ONCE(copy->direct_ns),
+					     min_t(u64, now - pass->began_at, S32_MAX)));
 	atomic64_inc(&copy->direct_reads);	/* also tells the worker that the disk answers */
 	atomic64_add((u64)pass->nsect << SECTOR_SHIFT, &copy->direct_read_bytes);
 }

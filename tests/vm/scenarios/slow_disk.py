@@ -49,7 +49,6 @@ def another_leads(lab):
 
 
 def run(lab):
-    lab.allow(r'is far slower than the disks of the other members')
     n1 = form(lab)
     holder = n1.spawn(f'exec 9<>{DEVICE} && echo open && cat')
     expect('n1 opens', bool(holder.read(90)))

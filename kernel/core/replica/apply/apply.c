@@ -38,6 +38,11 @@ void raftblk_apply_seal(struct raftblk_replica *rep)
 	raftblk_writers_store(&rep->apply.writers, &rep->applied);
 }
 
+void raftblk_apply_probed(struct raftblk_replica *rep, u64 index)
+{
+	raftblk_pending_applied(&rep->apply.unprobed, index);
+}
+
 /* Count the entry after rep->applied as applied.  Return 0, or -EUCLEAN if it should not exist. */
 static int applied_pass(struct raftblk_replica *rep, const struct raftblk_entry *e)
 {

@@ -112,8 +112,8 @@ static bool begins_chunk(const struct raftblk_replica *rep, const struct raftblk
 }
 
 /*
- * Would the next entry of the batch merge with one that is starting now?  A thin pool neither zeroes
- * nor copies a chunk that one write covers, so there a run ends where a chunk does.
+ * Would the next entry of the batch merge with one that is starting now?  A thin pool neither
+ * zeroes nor copies a chunk that one write covers, so there a run ends where a chunk does.
  */
 static bool extends_run(const struct raftblk_replica *rep)
 {
@@ -127,7 +127,7 @@ static bool extends_run(const struct raftblk_replica *rep)
 	return (u64)-credit(rep) < raftblk_batch_bytes(rep) / OVERDRAFT_PART;
 }
 
-/* The entries that fill a chunk have to start together, so they wait until there is room for all. */
+/* The entries that fill a chunk have to start together, so they wait for room for all. */
 static bool chunk_waits(const struct raftblk_replica *rep, const struct raftblk_entry *e)
 {
 	const struct raftblk_apply *ap = &rep->apply;

@@ -11,7 +11,7 @@
 
 #define SPAN_RECORDS	16		/* records in a span */
 #define TIMED_BYTES	(256U << 10)	/* a larger record is slow because of its size */
-#define FLUSH_TIMES	8		/* a flush takes at least so many times as long as a write */
+#define FLUSH_TIMES	8		/* a flush takes at least as long as so many writes */
 #define SLOW_RECORDS	3		/* so many slow records in a row begin the slices */
 #define SLICES		8		/* so many slices follow */
 #define SLOW_CHUNKS	2		/* so many slow chunks in a row show that the ring is new */

@@ -38,8 +38,8 @@ static u32 room_of(const struct raftblk_replica *rep, u32 slot)
 	const struct raft_peer *p = &rep->raft.peer[slot];
 	u32 most = b->share / SHARE_UNIT;
 
-	if (!b->serves || (!most && !is_worth_a_trial(rep, b)) || !raftblk_follows_closely(rep, p) ||
-	    p->match + RAFT_HAND_OVER_LAG < rep->raft.commit)
+	if (!b->serves || (!most && !is_worth_a_trial(rep, b)) ||
+	    !raftblk_follows_closely(rep, p) || p->match + RAFT_HAND_OVER_LAG < rep->raft.commit)
 		return 0;
 	most = max(most, 1U);
 	return most - min(most, b->reads);
@@ -190,7 +190,8 @@ bool raftblk_lend_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_ms
 static bool answer_counts(const struct raftblk_replica *rep, const struct raftblk_req *req)
 {
 	return req->term == rep->raft.term && raft_lease_valid(&rep->raft, rep->now) &&
-	       (req->peer || (!raftblk_ban_is_committed(rep, rep->raft.id) && !rep->ini.move.wanted));
+	       (req->peer ||
+		(!raftblk_ban_is_committed(rep, rep->raft.id) && !rep->ini.move.wanted));
 }
 
 /* The memory of the message is not kept for another machine, whose link may be slow. */
@@ -233,7 +234,8 @@ bool raftblk_lend_got(struct raftblk_replica *rep, u32 slot, struct raftblk_msg 
 	if (!m->ctx || slot >= rep->raft.config.nr)
 		return false;
 	list_for_each_entry(req, &rep->ini.read.waiting, link) {
-		if (req->state != RAFTBLK_REQ_LENT || req->round != m->ctx || req->borrower != m->from)
+		if (req->state != RAFTBLK_REQ_LENT || req->round != m->ctx ||
+		    req->borrower != m->from)
 			continue;
 		take_answer(rep, &rep->owed[slot].borrower, req, m);
 		return true;

@@ -35,7 +35,8 @@ u32 raftblk_replica_gather(struct raftblk_replica *rep)
 {
 	const struct raftblk_stream *s = &rep->ini.stream;
 	bool leads = raft_leads(&rep->raft);
-	u64 open = leads ? rep->log.last - rep->raft.commit : s->number - min(s->number, s->row.count);
+	u64 open = leads ? rep->log.last - rep->raft.commit :
+			   s->number - min(s->number, s->row.count);
 	u32 usual = rep->local.usual - DIV_ROUND_UP(rep->local.usual, 32);
 
 	rep->local.usual = max_t(u64, usual, min_t(u64, open, 4 * RAFTBLK_GATHER_MAX));

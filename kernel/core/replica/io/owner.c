@@ -76,7 +76,8 @@ static bool open_pulls(const struct raftblk_replica *rep)
 		return true;
 	return open_must_lead(rep) ||
 	       (!rep->ini.stream.shared && !raftblk_super_is_pool(&rep->super) && may_lead(rep) &&
-		may_lead_soon(rep) && (!raftblk_disk_is_slow(rep) || raftblk_first_open(&rep->ini)->wary));
+		may_lead_soon(rep) &&
+		(!raftblk_disk_is_slow(rep) || raftblk_first_open(&rep->ini)->wary));
 }
 
 enum raftblk_wish_kind raftblk_member_wish(const struct raftblk_replica *rep)

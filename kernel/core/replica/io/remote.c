@@ -38,7 +38,7 @@ static bool may_serve(const struct raftblk_replica *rep, const struct raftblk_ms
 	return raftblk_follower_serves(rep) && raftblk_range_fits(rep, m->get.sector, m->get.nsect);
 }
 
-/* If the leader lends a read, it names the entry that the read has to wait for, as in a READ_RESP. */
+/* A leader that lends a read names the entry to wait for, as it would in a READ_RESP. */
 static void take_index(struct raftblk_replica *rep, struct raftblk_req *req, struct raftblk_msg *m)
 {
 	if (!m->get.commit || m->from != rep->raft.leader || m->term != rep->raft.term)

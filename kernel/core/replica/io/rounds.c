@@ -2,7 +2,7 @@
 /*
  * One round of writes at a time, on disks that flush for each record.
  *
- * Linux runs one flush at a time, so a record that just misses a flush waits for two.  Therefore the
+ * Linux runs one flush at a time, so a record that just misses a flush waits for two.  So the
  * leader appends only when its last writes are committed, and then gives their programs a moment to
  * send the next ones.  This only delays writes, and never for much longer than a flush takes.
  */
@@ -12,7 +12,7 @@
 #define DEEP_ROUNDS	3		/* so many such rounds in a row show a deep queue */
 #define FULL_BYTES	(256U << 10)	/* so much need not wait for more */
 
-/* Return how many writes wait to be appended, or RAFTBLK_RECORD_MAX_ENTRIES if they fill a record. */
+/* Return how many writes wait to be appended, or RAFTBLK_RECORD_MAX_ENTRIES if they are enough. */
 static u32 count_waiting(const struct raftblk_replica *rep)
 {
 	u32 nr = rep->queue.nr, bytes = rep->queue.bytes;
