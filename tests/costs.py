@@ -2,6 +2,7 @@
 """What each step took when it was measured.  tests/costs.txt has the figures, for each suite."""
 
 import fcntl
+import re
 from typing import NamedTuple
 
 FILE = 'tests/costs.txt'
@@ -30,8 +31,10 @@ class Costs:
             self.table = parse(source.read())
 
     def of(self, step):
-        """None if nobody has measured the step."""
-        return self.table.get((self.suite.name, step.name))
+        """None if nobody has measured the step.  Parts with other seeds cost as much."""
+        first_part = re.sub(r'/\d+$', '/1', step.name)
+        return (self.table.get((self.suite.name, step.name))
+                or self.table.get((self.suite.name, first_part)))
 
     def computed(self, steps):
         return sum(cost.computed for cost in map(self.of, steps) if cost)
