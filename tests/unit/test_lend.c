@@ -164,7 +164,6 @@ REPLICA_TEST(lend_unprobed, "a follower does not answer with a block that its th
 	timed_start(fast, probed);
 	timed_disk[1].read = 10;
 	timed_load(W1, READ, 1, 500);
-	W2->rep.save.begun_at = W3->rep.save.begun_at = now;	/* as after a probe */
 	req = submit(W1, RAFTBLK_OP_WRITE, 0, 8, 0xaa);
 	timed_pass(450);
 	ended(req, 0);

@@ -676,6 +676,21 @@ REPLICA_TEST(probe_flush, "on a thin volume, a flush follows each write soon, ev
 	check(W1->rep.ckpt.applied.index < first && !W1->count[RAFTBLK_ACT_VMAP_WRITE]);
 }
 
+REPLICA_TEST(probe_once, "on a thin volume, a single write costs a single flush")
+{
+	u32 flushes;
+
+	world_make(1, 1);
+	W1->params.probe_ns = 1000 * MS;
+	world_start(W1);
+	lead_and_open(W1);
+	pass(5000);
+	flushes = W1->count[RAFTBLK_ACT_FLUSH];
+	write_ok(W1, 0, 8, 1);
+	pass(5000);
+	check(W1->count[RAFTBLK_ACT_FLUSH] == flushes + 1);
+}
+
 REPLICA_TEST(config_saved, "a change of the members is in the checkpoint soon, even if writes never pause")
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SET, .to = 3,

@@ -58,6 +58,15 @@ REPLICA_TEST(ring_new, "a new ring on a thin volume gets its chunks in large ste
 	check(W1->rep.timing.cleared_pos > W_RING_SECTORS);
 }
 
+REPLICA_TEST(ring_idle, "a new ring that gets only a few records takes no room ahead of them")
+{
+	timed_start((struct timed_disk){ .write = 1, .chunk = 10 }, on_thin);
+	while (timed_disk[1].commits < 3)
+		timed_load(W1, WRITE, 1, 1);
+	timed_load(W1, WRITE, 1, 1);
+	check(!W1->rep.timing.cleared_pos);
+}
+
 REPLICA_TEST(ring_old, "a ring that has its chunks gets no zeros")
 {
 	timed_start((struct timed_disk){ .write = 1 }, on_thin);

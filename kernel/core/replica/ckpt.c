@@ -96,12 +96,20 @@ bool raftblk_replica_flush_covers(const struct raftblk_replica *rep, u64 sector)
 	return v->version[div64_u64(sector, v->extent_sectors)] <= flushed_index(rep);
 }
 
-/* A flush alone shows whether the device has kept its writes.  A checkpoint also writes maps. */
+/*
+ * A flush alone shows whether the device has kept its writes.  A checkpoint also writes maps.  The
+ * time counts from the first entry that no flush covers, so after a few writes the checkpoint of an
+ * idle member comes first, and does for both.
+ */
 static bool probe_next(struct raftblk_replica *rep, struct raftblk_action *a)
 {
-	if (!rep->params.probe_ns || rep->applied.index <= flushed_index(rep) ||
-	    raftblk_catchup_drains(rep) ||
-	    !raftblk_due(rep, rep->save.begun_at + rep->params.probe_ns))
+	if (!rep->params.probe_ns || raftblk_catchup_drains(rep))
+		return false;
+	if (rep->applied.index <= flushed_index(rep)) {
+		rep->save.begun_at = rep->now;
+		return false;
+	}
+	if (!raftblk_due(rep, rep->save.begun_at + rep->params.probe_ns))
 		return false;
 	rep->save.begun_at = rep->now;
 	rep->save.probing = rep->applied.index;

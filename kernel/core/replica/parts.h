@@ -28,7 +28,7 @@ struct raftblk_idle {
  * @slots: how many of the two checkpoint slots on disk have @ckpt already
  * @urgent: nothing else may be written or sent before the next checkpoint is durable, because this
  *	member has just started, or has heard from others that it has lost entries
- * @begun_at: when the last checkpoint began, or the last flush without one
+ * @begun_at: when the last checkpoint or flush began or, if later, last covered all entries
  * @probing, @probed: the last entry that its flush covers, and the same for one that has ended
  * @map_next: the next block of the version map to check for changes that have to be written
  * @map_writing: number of map blocks that are being written
