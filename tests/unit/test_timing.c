@@ -58,6 +58,18 @@ REPLICA_TEST(ring_new, "a new ring on a thin volume gets its chunks in large ste
 	check(W1->rep.timing.cleared_pos > W_RING_SECTORS);
 }
 
+REPLICA_TEST(ring_shared, "the log forgets the old entries whose place zeros take")
+{
+	const struct raftblk_log *log = &W1->rep.log;
+
+	timed_start((struct timed_disk){ .write = 1, .chunk = 10 }, on_thin);
+	while (log->tail_pos < 2 * W_RING_SECTORS) {
+		timed_load(W1, WRITE, 1, 1);
+		check(W1->rep.timing.cleared_pos <= log->head_pos + W_RING_SECTORS);
+	}
+	check(W1->rep.timing.cleared_pos > W_RING_SECTORS);
+}
+
 REPLICA_TEST(ring_idle, "a new ring that gets only a few records takes no room ahead of them")
 {
 	timed_start((struct timed_disk){ .write = 1, .chunk = 10 }, on_thin);
