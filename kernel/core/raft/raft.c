@@ -148,6 +148,7 @@ void raft_become_leader(struct raft *r, u64 now)
 	r->lead.lease_lost = false;
 	r->follow.behind = false;
 	r->lead.tick_at = now + r->params.heartbeat_ns;
+	r->stuck.elected_in = r->election.vote_at ? now - min(now, r->election.vote_at) : 0;
 	r->stuck.moved_at = now;
 	r->stuck.moved_commit = r->commit;
 	r->lead.open_from = r->commit;

@@ -352,6 +352,7 @@ struct raft_recall {
  *	log, or there was nothing to do; @moved_commit: the commit index at the last check
  * @wanted_at: leader: when somebody last wanted leadership, 0: never
  * @patience: how long it leads without progress if others could do better
+ * @elected_in: how long it had to wait for the votes that made it leader
  * @aside_until: it gave up leadership, and gives others time to lead until then
  * @pause: how long that was, or 0 if it has led with success since
  */
@@ -362,6 +363,7 @@ struct raft_stuck {
 	u64 moved_commit;
 	u64 wanted_at;
 	u64 patience;
+	u64 elected_in;
 	u64 aside_until;
 	u64 pause;
 };

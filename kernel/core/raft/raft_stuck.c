@@ -86,6 +86,13 @@ void raft_patience_reset(struct raft *r)
 	r->stuck.patience = RAFT_PATIENCE_MIN * r->params.election_ns;
 }
 
+/* If the others store their votes slowly, they need longer to elect one of themselves. */
+static u64 raft_least_pause(const struct raft *r)
+{
+	return min(max(r->stuck.patience, RAFT_PATIENCE_MIN * r->stuck.elected_in),
+		   RAFT_PATIENCE_MAX * r->params.election_ns);
+}
+
 static u64 raft_longer(const struct raft *r, u64 ns)
 {
 	return min(2 * ns, RAFT_PATIENCE_MAX * r->params.election_ns);
@@ -129,7 +136,7 @@ bool raft_lead_gives_up(struct raft *r, u64 now)
 	if (!raft_others_can(r, now))
 		return false;
 	if (!r->stuck.disk) {
-		r->stuck.pause = max(raft_longer(r, r->stuck.pause), r->stuck.patience);
+		r->stuck.pause = max(raft_longer(r, r->stuck.pause), raft_least_pause(r));
 		r->stuck.aside_until = now + r->stuck.pause;
 		r->stuck.patience = raft_longer(r, r->stuck.patience);
 	}
