@@ -409,7 +409,7 @@ static inline u64 raftblk_read_mean(u64 mean, u64 ns)
 }
 
 /*
- * A direct read may never have reached the disk, because its task gets no processor.  Return when the
+ * A direct read may not have reached the disk, because its task gets no processor.  Return when the
  * caller should test the disk with a read of its own, or RAFTBLK_NEVER.  One test runs at a time.
  */
 u64 raftblk_replica_test_read_due(const struct raftblk_replica *rep);

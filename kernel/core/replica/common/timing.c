@@ -14,7 +14,7 @@
 #define FLUSH_TIMES	8		/* a flush takes at least as long as so many writes */
 #define SLOW_RECORDS	3		/* so many slow records in a row begin the slices */
 #define SLICES		8		/* so many slices follow */
-#define SLOW_CHUNKS	4		/* so many slow chunks in a row: the ring is new, and in use */
+#define SLOW_CHUNKS	4		/* so many slow chunks in a row: a new ring is in use */
 
 static u64 shorter(u64 a, u64 b)
 {
