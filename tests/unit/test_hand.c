@@ -43,6 +43,25 @@ REPLICA_TEST(late_vote, "a candidate that gets a vote too late tries again at le
 	check(r->election.vote_ns >= r->params.election_ns);
 }
 
+/* The leader knows that W1 had stored its term.  But the disk of W1 was set back since. */
+REPLICA_TEST(term_before_entry, "a power cut leaves no entry of a term that the disk lacks")
+{
+	struct raftblk_entry e = { .op = RAFTBLK_OP_ZERO, .nsect = 1, .term = 5 };
+	struct raftblk_msg m = { .type = RAFTBLK_MSG_APPEND, .term = 5, .nr = 1, .ent = &e };
+
+	world_make(1, 3);
+	world_start(W1);
+	W1->hold = BIT_ACT(VOTE_WRITE);
+	tell(m, 2);
+	check(W1->rep.log.last == 1);
+	world_crash(W1);
+	world_start(W1);
+	check(!W1->vote[0].term && !W1->vote[1].term && !W1->rep.log.last);
+	tell(m, 2);
+	world_release(W1);
+	check(W1->rep.log.durable == 1);
+}
+
 static void ack_all(u32 from)
 {
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND_RESP, .term = W1->rep.raft.term,

@@ -261,6 +261,49 @@ REPLICA_TEST(pool_open_inherited, "a member's late open is not granted after its
 	check(raftblk_writer_writes(raftblk_writers_find(table, 2)));
 }
 
+/* The leader removes W2, and first passes its right on.  W2 hears only of that first step. */
+REPLICA_TEST(pool_row_gone, "a member's writes wait for the move when its right has gone ahead")
+{
+	struct raftblk_msg_wish inherit = { .kind = RAFTBLK_WISH_INHERIT };
+	static struct raftblk_open open;
+	struct raftblk_req *req;
+
+	start_shared();
+	open_now(W2, &open);
+	pass(200);
+	ended(submit(W2, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
+	inherit.nonce = raftblk_writers_find(&W1->rep.writers, 2)->nonce;
+	inherit.version = raftblk_writers_find(&W1->rep.writers, 2)->version;
+	check(!raftblk_wish_grant(&W1->rep, RAFTBLK_MACHINE_IDS + 2, &inherit));
+	pass(200);
+	req = submit(W2, RAFTBLK_OP_WRITE, 0, 8, 2);
+	pass(200);
+	check(req->state != RAFTBLK_REQ_ENDED && raftblk_move_is_due(&W2->rep.ini));
+	world_stop(W2);
+	free(req);
+}
+
+REPLICA_TEST(pool_quiet_deposed, "a quiet leader that was replaced reads no old data")
+{
+	static struct raftblk_open open;
+	struct raftblk_req *req;
+
+	start_copies(3);
+	while (!W1->rep.raft.quiet.on)
+		pass(1);
+	W1->cut = true;
+	open_now(W2, &open);
+	while (W2->opened != &open)
+		pass(1);
+	ended(submit(W2, RAFTBLK_OP_WRITE, 0, 8, 0xbb), 0);
+	check(W1->rep.raft.quiet.on && W1->rep.raft.role == RAFT_LEADER);
+	req = submit(W1, RAFTBLK_REQ_READ, 0, 1, 0);
+	W1->cut = false;
+	pass(2000);
+	check(*(u8 *)(req + 1) == 0xbb);
+	ended(req, 0);
+}
+
 static void hear_writer(u32 node, u64 nonce, bool holding)
 {
 	struct raftblk_msg m = { .type = RAFTBLK_MSG_WISH, .from = node };

@@ -104,6 +104,23 @@ REPLICA_TEST(older_disk, "a disk that was reset does not help to elect a leader 
 	check(same_data());
 }
 
+/* W1 can tell W3 what it had promised, but fails before it has sent the entries again. */
+REPLICA_TEST(older_disk_read, "completed writes outlast a reset disk and the loss of the leader")
+{
+	needed_and_set_back();
+	W1->data_lost_to = 1 << 2 | 1 << 3;
+	W2->cut = false;
+	world_start(W3);
+	pass(100);
+	world_crash(W1);
+	pass(10000);
+	world_start(W1);
+	W1->data_lost_to = 0;
+	pass(10000);
+	for_each_world(w)
+		check(read_byte(w, 15 * 8) == 15 + 20);
+}
+
 static enum raftblk_cause cause_at(struct world *w)
 {
 	struct raftblk_verdict v;

@@ -351,6 +351,20 @@ REPLICA_TEST(slower_votes, "the same if the disks are almost as slow as one that
 	elects_slowly(4000, 60000);
 }
 
+/* W1 has to win, because W2 lacks an entry and W3 is down.  Only the disk of W2 is slow. */
+REPLICA_TEST(slow_voter, "a candidate wins although its only voter needs seconds to store a vote")
+{
+	start_open(3);
+	W2->cut = true;
+	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 1), 0);
+	world_crash(W3);
+	pass(5000);
+	check(W1->rep.raft.role != RAFT_LEADER);
+	W2->cut = false;
+	pass_slowly(2, 20000, 2000);
+	check(raft_leads(&W1->rep.raft));
+}
+
 REPLICA_TEST(appends_lost_slow_votes, "if the leader's appends do not arrive, members with slow disks replace it")
 {
 	struct raftblk_req *write;

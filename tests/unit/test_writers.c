@@ -180,6 +180,29 @@ REPLICA_TEST(dead_writer_queued, "a write that has waited since its machine died
 	ended(late, 0);
 }
 
+REPLICA_TEST(dead_writer_in_socket, "a write that arrives long after its machine died is dropped")
+{
+	struct raftblk_entry e = { .op = RAFTBLK_OP_ZERO, .sector = 0, .nsect = 8 };
+	struct raftblk_req *zero;
+	struct raftblk_msg late;
+
+	shared();
+	W2->cut = true;
+	zero = submit(W2, e.op, e.sector, e.nsect, 0);
+	late = sent_by(W2, RAFTBLK_MSG_SUBMIT);
+	check(late.nr == 1);
+	e.token = zero->mark;
+	late.ent = &e;
+	pass(2000);
+	/* W3 takes W2 for dead, and recovers its journal. */
+	ended(writes(W3, 0, 0xbb), 0);
+	tell(late, 2);
+	check(read_byte(W3, 0) == 0xbb && !events(W1, RAFTBLK_EVENT_REFUSED));
+	W2->cut = false;
+	pass(2000);
+	ended(zero, 0);
+}
+
 REPLICA_TEST(queue_relieved, "when memory is short the leader drops waiting writes, and gets them again")
 {
 	struct raftblk_req *req;
@@ -246,6 +269,32 @@ REPLICA_TEST(writer_stalls, "an idle leader makes way if a writer's requests do 
 	req = writes(W2, 0, 0xaa);
 	pass(15000);
 	ended(req, 0);
+}
+
+/* Only W2 keeps the lease of W1 alive.  W3 has not heard W1 for long, so it would vote at once. */
+REPLICA_TEST(reset_keeps_lease, "a leader reads no old data after its connections were reset")
+{
+	struct raftblk_req *write, *read;
+
+	shared();
+	ended(writes(W1, 0, 0xaa), 0);
+	W1->lost_to = 1 << 3;
+	pass(2000);
+	for (u64 at = W2->rep.raft.election.heard_leader_at;
+	     at == W2->rep.raft.election.heard_leader_at;)
+		pass(1);
+	W1->cut = true;
+	raftblk_replica_reset(&W2->rep, now, 1);
+	write = writes(W2, 0, 0xbb);
+	while (write->state != RAFTBLK_REQ_ENDED)
+		pass(1);
+	ended(write, 0);
+	read = submit(W1, RAFTBLK_REQ_READ, 0, 1, 0);
+	W1->cut = false;
+	W1->lost_to = 0;
+	pass(2000);
+	check(*(u8 *)(read + 1) == 0xbb);
+	ended(read, 0);
 }
 
 REPLICA_TEST(set_back_writer, "a machine whose memory was set back is fenced, and completes nothing")
