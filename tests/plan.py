@@ -137,7 +137,7 @@ CI = Suite(
      sim('pool', 'pool SEEDS=100'),
      sim('snapshots', 'snapshots SEEDS=200'),
      sim('backup', 'backup SEEDS=50'),
-     make('tend', 'tend', f'JOBS={JOBS} run planted')],
+     make('tend', 'tend', f'JOBS={JOBS} run directed planted')],
     leaves='most scenarios, upgrades, the debug kernel, other kernels and long simulations to '
            '`make test-all`',
     budget=2400)
@@ -214,4 +214,4 @@ ALL = Suite('all', [
     *in_parts('sim-pool', 'pool', 20000),
     *in_parts('sim-snapshots', 'snapshots', 20000),
     *in_parts('sim-backup', 'backup', 20000),
-    make('tend', 'tend', f'JOBS={JOBS} run planted SEEDS=20000')])
+    make('tend', 'tend', f'JOBS={JOBS} run directed planted SEEDS=20000 DIRECTED_SEEDS=500')])

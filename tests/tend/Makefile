@@ -3,6 +3,8 @@
 #
 #   make build                   build it
 #   make run [SEEDS=N] [SEED=n]  seeds 1 to N, or one with its trace
+#   make run DIRECTED=name       the same for one directed test
+#   make directed [DIRECTED_SEEDS=N]  each directed test, with seeds 1 to N
 #   make planted [PLANTS="a b"] [REWRITE=1]  as in ../sim: each planted fault has to be found
 #
 # O=DIR: it is built in DIR/tend.
@@ -12,6 +14,7 @@ top := $(abspath $(here)/../..)
 O ?= $(top)/build
 out := $(O)/tend
 SEEDS ?= 2000
+DIRECTED_SEEDS ?= 20
 JOBS ?= 1
 PLANTED_SEEDS ?= 20000
 
@@ -33,7 +36,7 @@ link := $(objs) $(tool) $(replaced:%=-Wl,--wrap=%) -Wl,-z,now
 
 PLANTS = $(shell $(top)/tests/sim/planted list tend)
 
-.PHONY: build run planted clean tool
+.PHONY: build run directed planted clean tool
 build: $(out)/tend-sim
 
 $(out)/tend-sim: $(objs) $(O)/userspace/raftblk
@@ -52,7 +55,12 @@ $(foreach folder,$(here) $(top)/tests,$(eval $(call from,$(folder))))
 -include $(objs:.o=.d)
 
 run: $(out)/tend-sim
-	$< $(if $(SEED),--trace --seed $(SEED),--seeds $(SEEDS))
+	$< $(if $(SEED),--trace --seed $(SEED),--seeds $(SEEDS)) $(DIRECTED:%=--directed %)
+
+directed: $(out)/tend-sim
+	@names=$$($< --list) && for name in $$names; do \
+		$< --seeds $(DIRECTED_SEEDS) --directed $$name || exit; \
+	done
 
 planted: $(out)/tend-sim
 	@$(top)/tests/sim/planted find --cc '$(CC) $(CFLAGS)' --built $(O)/userspace -j $(JOBS) \

@@ -67,13 +67,13 @@ void command_create(struct node *n, u32 name)
 	create(n, name, chance(400) ? 3 : rnd_range(1, min(machines, 5U)), NULL);
 }
 
-void command_create_on(struct node *n, u32 number, const struct node *on)
+void command_create_on(struct node *n, u32 number, u32 copies, const char *on)
 {
 	char name[RAFTBLK_NAME_LEN];
 
 	sprintf(name, "name%u", number);
-	command(n, "create " POOL "/%s --copies 1 --size 1G --on %u", name, on->id);
-	mean(n, CREATE, name)->copies = 1;
+	command(n, "create " POOL "/%s --copies %u --size 1G --on %s", name, copies, on);
+	mean(n, CREATE, name)->copies = copies;
 }
 
 void command_clone(struct node *n, struct snapshot *s, u32 name)

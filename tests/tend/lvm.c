@@ -375,6 +375,8 @@ REPLACE(int, lv_retag, const struct lv *const *lvs, const struct lv *as)
 	r = begin_on(lvs[0]);
 	if (!r)
 		return EXIT_ERROR;
+	if (n->refuses_tags)
+		return refuse("the tag is not stored");
 	/* Tags change seldom, and much depends on them. */
 	if (!w.calm && chance(5 * w.errors))
 		return killed();

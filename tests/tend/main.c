@@ -22,6 +22,7 @@ bool tracing;
 FILE *report;
 
 static unsigned long long seed;
+static const struct directed *directed;
 
 void wrong(const char *format, ...)
 {
@@ -35,19 +36,30 @@ void wrong(const char *format, ...)
 	_exit(1);
 }
 
+static void each_second(void)
+{
+	if (!w.calm) {
+		faults_step();
+		users_step();
+	}
+	for_each_volume(v)
+		group_step(v);
+	module_step();
+	room_step();
+}
+
 void run_for(u64 ms)
 {
-	for (u64 end = w.now + ms; w.now < end;) {
+	for (u64 end = w.now + ms; w.now < end; each_second())
 		processes_run_until(w.now + SECOND);
-		if (!w.calm) {
-			faults_step();
-			users_step();
-		}
-		for_each_volume(v)
-			group_step(v);
-		module_step();
-		room_step();
-	}
+}
+
+/* The processes come last, so that the caller sees their work before the groups act on it. */
+void run_for_a_moment(void)
+{
+	if (w.now % SECOND == 0)
+		each_second();
+	processes_run_until(w.now + 1);
 }
 
 #define ALLOW(call) \
@@ -88,6 +100,8 @@ static void run_seed(void)
 	forbid_system_calls();
 	rng_seed(seed);
 	w.now = SECOND;
+	if (directed)
+		return directed_run(directed);
 	w.takes_snapshots = seed % 2 == 0;
 	w.moves_copies = seed % 3 == 0;
 	w.loses_blocks = seed % 13 < 4;
@@ -96,7 +110,7 @@ static void run_seed(void)
 	w.upgrade_at = seed % 7 == 0 ? rnd_range(60, 200) * SECOND : FOR_EVER;
 	faults_init();
 	root_init();
-	nodes_init();
+	nodes_init(rnd_range(3, MACHINES));
 	run_for(rnd_range(200, 900) * SECOND);
 	if (seed % 5 == 0)
 		verdict_check();
@@ -121,7 +135,8 @@ static bool seed_passes(struct counters *shared)
 	if (WIFSIGNALED(status))
 		printf("# seed %llu: %s\n", seed, strsignal(WTERMSIG(status)));
 	if (status)
-		printf("not ok - make -C tests/tend run SEED=%llu\n", seed);
+		printf("not ok - make -C tests/tend run SEED=%llu%s%s\n", seed,
+		       directed ? " DIRECTED=" : "", directed ? directed->name : "");
 	return !status;
 }
 
@@ -136,11 +151,23 @@ static bool show_counters(void)
 	return all;
 }
 
+/* Return false if there is no such test. */
+static bool choose_directed(const char *name)
+{
+	for (directed = directed_tests; directed->name; directed++)
+		if (!strcmp(directed->name, name))
+			return true;
+	return false;
+}
+
 static bool parse(int argc, char **argv, unsigned long long *first, unsigned long long *last)
 {
 	tracing = argc > 1 && !strcmp(argv[1], "--trace");
 	argv += tracing;
-	if (argc - tracing != 3)
+	argc -= tracing;
+	if (argc == 5 && !strcmp(argv[3], "--directed") && choose_directed(argv[4]))
+		argc -= 2;
+	if (argc != 3)
 		return false;
 	if (!strcmp(argv[1], "--seeds") && sscanf(argv[2], "%llu..%llu", first, last) == 2)
 		return *first <= *last;
@@ -159,8 +186,14 @@ REPLACE(int, main, int argc, char **argv)
 	unsigned long long first, last;
 	u32 passed = 0, failed = 0;
 
+	if (argc == 2 && !strcmp(argv[1], "--list")) {
+		for (directed = directed_tests; directed->name; directed++)
+			puts(directed->name);
+		return 0;
+	}
 	if (!parse(argc, argv, &first, &last)) {
-		fprintf(stderr, "usage: %s [--trace] --seed N | --seeds [FIRST..]LAST\n", argv[0]);
+		fprintf(stderr, "usage: %s [--trace] --seed N | --seeds [FIRST..]LAST "
+			"[--directed NAME]\n--list names the directed tests.\n", argv[0]);
 		return 2;
 	}
 	report = stdout;
@@ -172,12 +205,13 @@ REPLACE(int, main, int argc, char **argv)
 		else
 			failed++;
 	}
-	if (passed >= ENOUGH_SEEDS && !show_counters()) {
+	if (!directed && passed >= ENOUGH_SEEDS && !show_counters()) {
 		puts("not ok - a counter has stayed at 0");
 		failed++;
 	}
 	if (!failed)
-		printf("ok - seeds %llu to %llu\n", first, last);
+		printf("ok - seeds %llu to %llu%s%s\n", first, last, directed ? " of " : "",
+		       directed ? directed->name : "");
 	printf("%u passed, %u failed\n", passed, failed);
 	return !!failed;
 }

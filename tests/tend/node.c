@@ -2,10 +2,8 @@
 /* Machines, and the network between them. */
 #include "world.h"
 
-void nodes_init(void)
+void nodes_init(u32 machines)
 {
-	u32 machines = rnd_range(3, MACHINES);
-
 	for_each_node(n) {
 		n->nr = n - w.node;
 		n->id = is_client(n) ? RAFTBLK_CLIENT_IDS + 1 : n->nr + 1;

@@ -118,11 +118,17 @@ void room_for_all(void)
 	}
 }
 
-/* Leave room for two thirds of @v. */
-static void crowd(struct node *n, const struct volume *v)
+void room_crowd(struct node *n, const struct volume *v)
 {
 	n->thin_bytes = room_used(n) + 4 * v->used;
 	n->foreign_bytes = 4 * v->used - v->used * 2 / 3;
+}
+
+void room_watch_rebuild(const struct node *n, const struct volume *v)
+{
+	for (u64 until = w.now + SLOW_FILL_MS; w.now < until; run_for(SECOND))
+		if (room_used(n) >= n->thin_bytes)
+			wrong("the rebuild of v%u fills the thin pool of n%u", v->nr, n->id);
 }
 
 /* In a pool that is well: others take the room of a rebuild while that runs. */
@@ -147,10 +153,8 @@ void room_final(void)
 	/* Then the leader does not let the new copy go. */
 	if (chance(300))
 		blocks_lose_all(v);
-	crowd(n, v);
-	for (u64 until = w.now + SLOW_FILL_MS; w.now < until; run_for(SECOND))
-		if (room_used(n) >= n->thin_bytes)
-			wrong("the rebuild of v%u fills the thin pool of n%u", v->nr, n->id);
+	room_crowd(n, v);
+	room_watch_rebuild(n, v);
 	count.rebuilds_stopped++;
 	count.copies_parked += copy->lv && copy->state == COPY_DOWN;
 	blocks_rewrite(v);
@@ -169,7 +173,7 @@ void room_final_snapshot(void)
 		if (s->deleted || s->orphan || v->deleted || v->orphan || v->copies < 3 ||
 		    v->used < GIB / 8 || !n->image[s->nr].counts || !copy_member(v, n))
 			continue;
-		crowd(n, v);
+		room_crowd(n, v);
 		run_for(2 * LISTED_MS);
 		copy->spoilt = copy->unusable = true;
 		module_stop(copy);

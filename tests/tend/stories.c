@@ -17,6 +17,7 @@ struct volume *story_volume(void)
 void story_busy_machine(void)
 {
 	struct node *on = any_machine();
+	char id[12];
 	u32 nr = 0;
 
 	for_each_machine(n)
@@ -24,12 +25,13 @@ void story_busy_machine(void)
 	if (nr < BUSY_CREATES || w.nr_volumes + BUSY_CREATES > CREATES || is_drained(&stored, on->id))
 		return;
 	nr = 0;
+	sprintf(id, "%u", on->id);
 	w.lvcreate_ms = 50 * SECOND;
 	for_each_machine(n)
 		await_command(n);
 	for_each_machine(n)
 		if (n->runs && nr++ < BUSY_CREATES)
-			command_create_on(n, 2 * CREATES + nr, on);
+			command_create_on(n, 2 * CREATES + nr, 1, id);
 	nr = 0;
 	for_each_machine(n)
 		if (n->runs && nr++ < BUSY_CREATES && await_command(n))

@@ -311,6 +311,7 @@ enum ailment {
  * @lost_at: when it last reached each node
  * @set_back: its disk is an older image, and its tend has not acted on that
  * @thin_failed, @thin_repaired: its thin pool; the old metadata of the repair has no tag yet
+ * @refuses_tags: its LVM cannot change the tags of a thin volume
  * @foreign_bytes: what others have written into its thin pool
  * @started: 'raftblk up' has run since the boot
  * @lock, @lock_text: the holder of the file lock, and what the file says
@@ -339,6 +340,7 @@ struct node {
 	bool thin_failed;
 	bool thin_repaired;
 	bool set_back;
+	bool refuses_tags;
 	u64 thin_bytes;
 	u64 foreign_bytes;
 	struct replica copy[VOLUMES];
@@ -486,9 +488,10 @@ extern struct counters { COUNTERS(AS_FIELD) } count;
 	((void)(tracing && fprintf(report, "%9.3f " format "\n", w.now / 1000.0, ##__VA_ARGS__)))
 void wrong(const char *format, ...) __attribute__((format(printf, 1, 2), noreturn));
 void run_for(u64 ms);
+void run_for_a_moment(void);
 
 /* node.c */
-void nodes_init(void);
+void nodes_init(u32 machines);
 void net_update(void);
 struct raftblk_addr node_address(const struct node *n);
 void node_boot(struct node *n);
@@ -593,6 +596,10 @@ void room_step(void);
 void room_pin(struct node *n, const struct volume *v);
 void room_check_new_copy(const struct node *n, const struct volume *v);
 void room_for_all(void);
+/* Leave room for two thirds of @v. */
+void room_crowd(struct node *n, const struct volume *v);
+/* Let a slow rebuild of @v go on.  It must not fill the thin pool of @n. */
+void room_watch_rebuild(const struct node *n, const struct volume *v);
 void room_final(void);
 void room_final_snapshot(void);
 
@@ -605,11 +612,23 @@ void story_suspect_founder(void);
 void story_accepted_snapshot(void);
 void story_other_writer(struct node *admin);
 
+/* directed.c */
+
+struct directed {
+	const char *name;
+	void (*run)(void);
+};
+
+/* The last one has no name. */
+extern const struct directed directed_tests[];
+
+void directed_run(const struct directed *test);
+
 /* command.c.  They do nothing if @n cannot begin a command now. */
 /* Type 'raftblk' and these words. */
 void command(struct node *n, const char *format, ...) __attribute__((format(printf, 2, 3)));
 void command_create(struct node *n, u32 name);
-void command_create_on(struct node *n, u32 name, const struct node *on);
+void command_create_on(struct node *n, u32 name, u32 copies, const char *on);
 void command_attach(struct node *n, struct volume *v);
 void command_detach(struct node *n, struct volume *v);
 void command_delete(struct node *n, struct volume *v, bool force);

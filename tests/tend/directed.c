@@ -1,0 +1,255 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Directed tests (--directed NAME): orders of faults that chance gives once in thousands of seeds.
+ * Each test builds its own pool, and has no other faults.  The seed only varies the timing.  The
+ * usual oracle judges each step, and final() the end.  A test fails if it does not reach its case.
+ */
+#include "world.h"
+
+#define PATIENCE_MS	(600 * SECOND)
+#define SETTLE_MS	(60 * SECOND)
+#define USED		(900ULL << 20)
+
+#define N1	(&w.node[0])
+#define N2	(&w.node[1])
+#define N3	(&w.node[2])
+
+/* Stop within a millisecond, so that the test can act between two steps of a process. */
+#define run_until(condition) \
+	for (u64 end = w.now + PATIENCE_MS; !(condition); run_for_a_moment()) \
+		if (w.now > end) \
+			wrong("%s() never comes to %s", __func__, #condition)
+
+static void begin(u32 machines)
+{
+	w.calm = true;
+	w.replace_after = rnd_range(60, 90) * SECOND;
+	root_init();
+	nodes_init(machines);
+	run_for(SETTLE_MS);
+}
+
+/* @on: the ids of its machines */
+static struct volume *create(u32 copies, const char *on)
+{
+	struct volume *v = &w.volume[w.nr_volumes];
+
+	command_create_on(N1, w.nr_volumes, copies, on);
+	if (await_command(N1))
+		wrong("'%s' fails", N1->command.line);
+	v->used = USED;
+	run_for(SETTLE_MS);
+	return v;
+}
+
+static bool is_wanted(const struct volume *v, const struct node *n)
+{
+	return volume_wants(catalog_volume(&stored, v->uuid), n->id);
+}
+
+static bool votes(const struct volume *v, const struct node *n)
+{
+	return copy_member(v, n) && seen_votes(copy_member(v, n)->seen);
+}
+
+/* The command would wait until the copies have moved. */
+static void drain(struct node *admin, struct node *n)
+{
+	command_drain(admin, n, true);
+	run_until(is_drained(&stored, n->id));
+	process_end(&admin->command);
+}
+
+static void reboot(struct node *n)
+{
+	node_power_off(n, w.now);
+	run_for(5 * SECOND);
+	node_boot(n);
+}
+
+/* ---- machines ---- */
+
+/* A machine boots, and its LVM lists nothing.  Its only copy is down, and status has to say so. */
+static void silent_lvm(void)
+{
+	begin(3);
+	create(1, "2");
+	N2->ails_until[AIL_LVM_SILENT] = FOR_EVER;
+	reboot(N2);
+	run_for(SETTLE_MS);
+	verdict_follow();
+}
+
+/*
+ * A machine is drained just before its new copy joins.  The copy gets a vote, but the leader's tend
+ * is too late to note that.  So only the copy's own report keeps the machine in the pool.
+ */
+static void unlisted_voter(void)
+{
+	struct node *leader, *other;
+	struct volume *v;
+
+	begin(3);
+	v = create(2, "1,2");
+	leader = v->leader;
+	other = leader == N1 ? N2 : N1;
+	command_move(other, v, other->id, N3->id);
+	run_until(N3->copy[v->nr].lv);
+	process_end(&other->command);
+	N3->tend.at += SETTLE_MS;
+	drain(other, N3);
+	run_until(!is_wanted(v, N3));
+	stall_tend(leader);
+	run_until(votes(v, N3));
+	command_remove(leader, N3);
+	await_command(leader);
+	command_drain(leader, N3, false);
+}
+
+/* A machine boots from an older image with an only copy.  LVM cannot tag that copy for a while. */
+static void set_back_untagged(void)
+{
+	struct replica *copy;
+
+	begin(3);
+	copy = &N2->copy[create(1, "2")->nr];
+	N2->set_back = copy->old = true;
+	N2->refuses_tags = true;
+	reboot(N2);
+	run_for(SETTLE_MS);
+	N2->refuses_tags = false;
+	run_until(copy->lv->suspicion);
+}
+
+/*
+ * A machine is lost with an only copy, so the pool misses it for good.  Much later, a second
+ * machine is lost.  That is no storm, so the pool has to replace the copy of the second machine.
+ */
+static void two_losses(void)
+{
+	begin(5);
+	create(1, "5");
+	create(3, "1,2,4");
+	node_power_off(&w.node[4], FOR_EVER);
+	run_for(3 * w.replace_after);
+	node_power_off(&w.node[3], FOR_EVER);
+}
+
+/* ---- room ---- */
+
+/*
+ * Two volumes are to move to N2.  Then others write there, and leave room for only one.  Return the
+ * copy that N2 begins, as soon as it runs.  The LVM of N2 is slow, so its tend keeps old figures.
+ */
+static struct replica *room_for_one(void)
+{
+	struct volume *a, *b;
+
+	begin(3);
+	a = create(1, "1");
+	b = create(1, "1");
+	drain(N1, N3);
+	process_end(&N2->tend);
+	drain(N1, N1);
+	run_until(is_wanted(a, N2) && is_wanted(b, N2));
+	w.crowded = true;
+	N2->thin_bytes = 4 * USED;
+	N2->foreign_bytes = 4 * USED - USED * 7 / 4;
+	process_start(&N2->tend, "tend " POOL, 0);
+	run_until(N2->copy[a->nr].state == COPY_UP || N2->copy[b->nr].state == COPY_UP);
+	return &N2->copy[N2->copy[a->nr].state == COPY_UP ? a->nr : b->nr];
+}
+
+/* The first copy is filled and leads, while tend still has the figures from before. */
+static void filled_unseen(void)
+{
+	struct replica *copy = room_for_one();
+
+	copy->ready_at = w.now + 5 * SECOND;
+	run_until(copy->volume->leader == N2);
+	run_for(SETTLE_MS);
+}
+
+/* The first copy is down before it has data.  tend starts it, and next sees it filled. */
+static void started_unseen(void)
+{
+	struct replica *copy = room_for_one();
+
+	reboot(N2);
+	N2->started = true;	/* 'raftblk up' leaves the copy to tend */
+	run_until(copy->state == COPY_UP);
+	N2->tend.at += 10 * SECOND;
+	run_until(votes(copy->volume, N2));
+	run_for(SETTLE_MS);
+}
+
+/*
+ * N2 loses a copy, and begins a new one, which gets its data slowly.  Return the new copy.  The
+ * other machines have no tend, so the catalog does not change what it says about the group.
+ */
+static struct replica *slow_rebuild(void)
+{
+	struct replica *copy;
+	struct volume *v;
+
+	begin(3);
+	v = create(3, "1,2,3");
+	copy = &N2->copy[v->nr];
+	w.crowded = true;
+	process_end(&N1->tend);
+	process_end(&N3->tend);
+	lv_lose_copy(N2, v);
+	run_until(copy->state == COPY_UP);
+	copy->ready_at = w.now + PATIENCE_MS;
+	return copy;
+}
+
+static void others_report_late(void)
+{
+	process_start(&N1->tend, "tend " POOL, SETTLE_MS);
+	process_start(&N3->tend, "tend " POOL, SETTLE_MS);
+}
+
+/* The new copy is damaged while it is small.  The catalog still shows the full, voting copy. */
+static void small_copy_damaged(void)
+{
+	struct replica *copy = slow_rebuild();
+
+	room_crowd(N2, copy->volume);
+	copy->spoilt = copy->unusable = true;
+	module_stop(copy);
+	others_report_late();
+	run_for(3 * SETTLE_MS);
+}
+
+/*
+ * The new copy runs out of room.  The leader keeps it, because the others have lost a block.  Their
+ * tends report that loss only a minute after the copy has stopped.
+ */
+static void stopped_unreported(void)
+{
+	struct replica *copy = slow_rebuild();
+
+	blocks_lose_all(copy->volume);
+	room_crowd(N2, copy->volume);
+	run_until(copy->state == COPY_DOWN);
+	others_report_late();
+	room_watch_rebuild(N2, copy->volume);
+	blocks_rewrite(copy->volume);
+}
+
+#define DIRECTED(name) { #name, name }
+
+const struct directed directed_tests[] = {
+	DIRECTED(silent_lvm), DIRECTED(unlisted_voter), DIRECTED(set_back_untagged),
+	DIRECTED(two_losses), DIRECTED(filled_unseen), DIRECTED(started_unseen),
+	DIRECTED(small_copy_damaged), DIRECTED(stopped_unreported), { NULL },
+};
+
+void directed_run(const struct directed *test)
+{
+	test->run();
+	/* final() has its own stories for crowded seeds. */
+	w.crowded = false;
+	final();
+}
