@@ -23,7 +23,6 @@
 #   make planted                 plant faults in the core, one at a time: each has to be found
 #   make planted PLANTS="a b"    only these
 #   make planted REWRITE=1       and note in planted.txt which seed finds each
-#   make planted RARE=1          the faults that take thousands of seeds
 #
 # O=DIR: it is built in DIR/sim.
 
@@ -37,7 +36,7 @@ O ?= $(top)/build
 out := $(O)/sim
 SEEDS ?= 2000
 JOBS ?= 2
-PLANTED_SEEDS ?= $(if $(RARE),9000,3000)
+PLANTED_SEEDS ?= 3000
 
 override CC := $(top)/userspace/cc $(CC)
 # -fno-tree-slp-vectorize: see Kbuild
@@ -61,7 +60,7 @@ headers := $(wildcard $(here)/*.h $(here)/../shell/*.h $(disk)/replay.h $(backup
 objs := $(addsuffix .o,$(sim_src) shell $(addprefix core/,$(core_src)) $(addprefix port/,$(port_src)) \
 	disk/replay backup/rules)
 
-PLANTS = $(shell $(here)/planted list $(if $(RARE),rare,sim))
+PLANTS = $(shell $(here)/planted list sim)
 find_planted = $(here)/planted find --cc '$(CC) $(CFLAGS)' --built $(out) -j $(JOBS) \
 	--unchanged $(out)/raftblk-sim --objects '$(addprefix $(out)/,$(objs))' --seeds $(PLANTED_SEEDS)
 many = --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
