@@ -261,7 +261,7 @@ REPLICA_TEST(pool_open_inherited, "a member's late open is not granted after its
 	check(raftblk_writer_writes(raftblk_writers_find(table, 2)));
 }
 
-/* The leader removes W2, and first passes its right on.  W2 hears only of that first step. */
+/* The leader passes the right of W2 on, as before a removal.  W2 does not know the reason. */
 REPLICA_TEST(pool_row_gone, "a member's writes wait for the move when its right has gone ahead")
 {
 	struct raftblk_msg_wish inherit = { .kind = RAFTBLK_WISH_INHERIT };
