@@ -310,10 +310,20 @@ static bool raft_withholds_vote(const struct raft *r, u64 now, const struct raft
  * While this member is catching up, return its boundary instead (rule 16).  Otherwise nobody could
  * be elected if this member's log reaches further than that of the only complete member left.  The
  * boundary is enough, because no majority has counted this member for later entries.
+ *
+ * A member without a vote does not stand either, but a candidate with a joint configuration may
+ * need it.  So it returns the entry of its own configuration.  That entry is enough, because a
+ * majority of that configuration's voters has each later entry that was committed here.
  */
 static struct raftblk_point raft_end(const struct raft *r)
 {
-	return r->incomplete ? r->boundary : raftblk_log_point(r->log, r->log->last);
+	u64 index = r->log->last;
+
+	if (r->incomplete)
+		return r->boundary;
+	if (!raft_has_vote(r))
+		index = min(index, max(r->config.index, r->log->first - 1));
+	return raftblk_log_point(r->log, index);
 }
 
 /*
