@@ -21,7 +21,7 @@ SUBMAKE = $(MAKE) --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS
 DRY_RUN = $(findstring n,$(firstword -$(MAKEFLAGS)))
 
 .PHONY: all deps build-deps check-deps lab-deps lab-build test-deps module module-debug module-newer tool demo demo-shared demo-shards check \
-	demo-pool demo-kubernetes demo-proxmox deb-csi deb-proxmox test test-all test-unit test-trace test-sim test-planted test-tool test-kselftest test-vm \
+	demo-pool demo-kubernetes demo-proxmox deb-csi deb-proxmox test test-all test-unit test-trace test-sim test-search test-planted test-tool test-kselftest test-vm \
 	test-debug lint lab lab-shell lab-down bench bench-takeover bench-shards profile bench-insn deb install \
 	bench-speed bench-cost bench-pool install-files compile_commands.json repo test-status tags clean help module-only
 .DEFAULT_GOAL := all
@@ -104,10 +104,10 @@ demo-proxmox: deps all		## a guest migrates through the plugin for Proxmox, and 
 demo-shards: lab-build		## five machines share one volume's shards; one is lost and replaced
 	@tests/vm/demo-shards
 
-check: check-deps		## unit tests, traces, the tool and 200 seeds; no VM; ends with a count
+check: check-deps		## unit tests, traces, searches, the tool and 200 seeds; no VM; ends with a count
 	@tests/run --check
 
-test: test-deps			## make check, some selftests, and some clusters of VMs; ends with a count
+test: test-deps			## most of make check, some selftests, and some clusters of VMs; ends with a count
 	@tests/run
 
 test-all: deps			## everything, for hours; goes on where it stopped; MINUTES=N; REST=1: only what failed or never ran
@@ -125,9 +125,13 @@ test-trace: check-deps		## scripted traces of the consensus (REWRITE=1 regenerat
 test-sim: check-deps		## the simulator; SEEDS=N or SEED=n
 	+@$(SUBMAKE) -C tests/sim O=$(BUILD) run SEEDS=$(SEEDS) SEED=$(SEED)
 
+test-search: check-deps		## all orders of small cases, for votes and for the right to write
+	+@$(SUBMAKE) -C tests/search O=$(BUILD) run
+
 test-planted: check-deps	## plants faults in the core; the tests must find each
 	+@ORACLE=1 $(SUBMAKE) -C tests/sim O=$(BUILD) planted
 	+@$(SUBMAKE) -C tests/unit O=$(BUILD) planted
+	+@$(SUBMAKE) -C tests/search O=$(BUILD) planted
 
 test-tool: deps all		## the command-line tool, without the module
 	@tests/tool/run

@@ -66,6 +66,7 @@ SIM_BUILD = make('sim-build', 'sim', 'build')
 UNIT = make('unit', 'unit', 'run')
 CSI = Step('csi', 'tests/csi/run')
 TRACE = make('trace', 'trace', 'run')
+SEARCH = make('search', 'search', 'selftest run -j1', 'sim-build')
 DEBUG_KERNEL = Step('debug-kernel', f'{MAKE} module-debug')
 
 
@@ -100,10 +101,11 @@ GUARDS = [
     Step('bench-figures', 'tests/bench/selftest'),
     sim('planted', 'planted'),
     make('unit-planted', 'unit', 'planted', 'unit'),
-    make('trace-planted', 'trace', 'planted', 'trace')]
+    make('trace-planted', 'trace', 'planted', 'trace'),
+    make('search-planted', 'search', f'JOBS={JOBS} planted -j1', 'search')]
 
 CHECK = Suite(
-    'check', [Step('build', f'{MAKE} tool && {HELPERS}'), *WITHOUT_MACHINES],
+    'check', [Step('build', f'{MAKE} tool && {HELPERS}'), *WITHOUT_MACHINES, SEARCH],
     leaves='virtual machines to `make test`, and the driver for Kubernetes to CI')
 
 # The main promises of a block device.  CI runs all other selftests, and so each new one.
@@ -117,14 +119,14 @@ TEST = Suite(
      selftests('kselftest', f'--short {" ".join(FIRST_SELFTESTS)}'),
      *short('paxos'),
      *WITHOUT_MACHINES],
-    leaves='most selftests and scenarios, the driver for Kubernetes, other kernels, lint, '
-           'packages, upgrades and long simulations to `make test-all`',
+    leaves='most selftests and scenarios, the searches, the driver for Kubernetes, other kernels, '
+           'lint, packages, upgrades and long simulations to `make test-all`',
     budget=660)
 
 # .ci/run runs this after TEST, so much is built already.
 CI = Suite(
     'ci',
-    [BUILD_ALL, SIM_BUILD, TRACE,
+    [BUILD_ALL, SIM_BUILD, TRACE, SEARCH,
      make('unit', 'unit', 'all'),
      selftests('kselftest-rest', f'--short {" ".join(OTHER_SELFTESTS)}'),
      *short('stored_images failover pool_cache lock read_repair backup_proof power_cut_all '
@@ -198,6 +200,9 @@ ALL = Suite('all', [
     CSI,
     Step('csi-descriptors', 'tests/csi/descriptors'),
     TRACE,
+    SEARCH,
+    *(make(f'search-large/{model}', 'search', f'large MODELS={model}', 'search')
+      for model in ('rights', 'votes')),
     *(step for step in GUARDS if step.name not in ('package', 'planted')),
     Step('package', 'tests/package/run bookworm-backports', after='backports'),
     sim('planted', 'planted ORACLE=1'),

@@ -32,6 +32,7 @@ BY_COMMAND = (
     (r'tests/kselftest/run ', (*MACHINES, 'tests/kselftest/', 'Documentation/tracing.md')),
     (r'-C tests/sim ', SIMULATOR),
     (r'-C tests/(unit|trace|fuzz) ', (*SIMULATOR, 'tests/unit/', 'tests/trace/', 'tests/fuzz/')),
+    (r'-C tests/search ', (*SIMULATOR, 'tests/search/')),
     (r'-C tests/tend ', (*PRODUCT, 'tests/sim/', 'tests/tend/')),
     (r'tests/(csi|proxmox)/|tests/release/csi', (*PRODUCT, 'tests/')),
     (r'tests/bare ', (*PRODUCT, 'tests/', 'debian/', 'README.md')),
@@ -48,7 +49,7 @@ BEARS_ON = {
     'userspace/csi/': 'csi kubernetes',
     'userspace/proxmox/': 'proxmox',
     'userspace/dist/': 'boot service export pacemaker',
-    'kernel/core/': 'sim unit trace',
+    'kernel/core/': 'sim unit trace search',
     'kernel/linux/': 'kselftest debug'}
 
 

@@ -3,8 +3,10 @@
 #
 #   make run                     the small cases and the traces of all models
 #   make run MODELS=votes        of one model
-#   make run MODELS=votes CASES="a b"  only these cases, also large ones
+#   make run MODELS=votes CASES="a b"  only these cases or traces; CASES=--list shows the cases
+#   make large                   the large cases
 #   make planted [PLANTS="a b"]  the models must find their faults in ../sim/planted.txt
+#   make selftest                the engine, with the model "toy"
 #
 # O=DIR: it is built in DIR/search, with the simulator's objects of the core.
 
@@ -13,10 +15,10 @@ top := $(abspath $(here)/../..)
 O ?= $(top)/build
 out := $(O)/search
 JOBS ?= 2
-MODELS ?= $(sort $(patsubst $(here)/%/,%,$(dir $(wildcard $(here)/*/*.c))))
+MODELS ?= $(filter-out toy,$(sort $(patsubst $(here)/%/,%,$(dir $(wildcard $(here)/*/*.c)))))
 
 compile := $(top)/userspace/cc $(CC) -O2 -g1
-WARN := -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare
+WARN := -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare -Wno-missing-field-initializers
 
 core := $(wildcard $(top)/kernel/core/*/*.c $(top)/kernel/core/*/*/*.c)
 product := $(core:$(top)/kernel/%.c=$(O)/sim/%.o) \
@@ -30,12 +32,16 @@ wraps = $(addprefix -Wl$(comma)--wrap=,$(shell grep -sv '^\#' $(here)/$(1)/wrap)
 traces = $(patsubst $(here)/%,%,$(wildcard $(here)/$(1)/*.txt))
 comma := ,
 
-.PHONY: build run planted product
+.PHONY: build run large planted selftest product
 .SECONDARY:
 .SECONDEXPANSION:
 build: $(MODELS:%=$(out)/search-%)
 run: $(MODELS:%=run-%)
+large: $(MODELS:%=large-%)
 planted: $(MODELS:%=planted-%)
+
+selftest: $(out)/search-toy
+	@./selftest $<
 
 $(product): product ;
 product:
@@ -50,6 +56,9 @@ $(out)/search-%: $$(call objects,$$*)
 
 run-%: $(out)/search-%
 	@$< $(or $(CASES),--small $(call traces,$*))
+
+large-%: $(out)/search-%
+	@$< --large
 
 planted-%: $(out)/search-%
 	@../sim/planted find --finder $* --cc '$(compile) $(call wraps,$*)' --built $(O)/sim \

@@ -2,6 +2,7 @@
 /* See set.h. */
 #include <err.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 
 #include "set.h"
 
@@ -13,24 +14,30 @@ struct slot {
 
 static struct array *newest_array;
 
-static void *or_die(void *memory)
+#define PAGE_BYTES	4096
+
+static void array_resize(struct array *a, size_t room)
 {
-	if (!memory)
+	size_t before;
+
+	if (!a->data) {
+		a->older = newest_array;
+		newest_array = a;
+	}
+	a->data = realloc(a->data, room);
+	if (!a->data)
 		errx(1, "the search has run out of memory");
-	return memory;
+	a->room = room;
+	/* The search jumps through its memory, so huge pages make it faster. */
+	before = (uintptr_t)a->data % PAGE_BYTES;
+	madvise(a->data - before, before + room, MADV_HUGEPAGE);
 }
 
 /* Add @bytes at the end, and return their address.  The caller fills them. */
 static void *array_extend(struct array *a, size_t bytes)
 {
-	if (!a->room) {
-		a->older = newest_array;
-		newest_array = a;
-	}
-	if (a->used + bytes >= a->room) {
-		a->room = (a->used + bytes) * 3 / 2 + 4096;
-		a->data = or_die(realloc(a->data, a->room));
-	}
+	if (a->used + bytes >= a->room)
+		array_resize(a, (a->used + bytes) * 3 / 2 + PAGE_BYTES);
 	a->used += bytes;
 	return a->data + a->used - bytes;
 }
@@ -61,7 +68,7 @@ size_t sets_bytes(void)
 	return bytes;
 }
 
-/* ---- packed items: for each word that differs, its distance from the last one, and the change ---- */
+/* ---- packed items: for each changed word, its distance from the last one, and the change ---- */
 
 #define NUMBER_MAX_BYTES	10
 
@@ -162,12 +169,16 @@ static u32 hash_of(const u8 *data, size_t bytes)
 	return (hash ^ rest) * 0xd6e8feb86659fd93ULL >> 32;
 }
 
+/* The new slots begin behind the old ones, and then take their place. */
 static void table_double(struct array *table)
 {
 	size_t i, at, nr = table->used / sizeof(struct slot), mask = nr ? 2 * nr - 1 : 1023;
-	struct slot *slots = or_die(calloc(mask + 1, sizeof(*slots)));
-	const struct slot *old = array_extend(table, 0) - table->used;
+	size_t bytes = (mask + 1) * sizeof(struct slot);
+	struct slot *old, *slots;
 
+	array_resize(table, table->used + bytes);
+	old = (struct slot *)table->data;
+	slots = memset(old + nr, 0, bytes);
 	for (i = 0; i < nr; i++) {
 		if (!old[i].count)
 			continue;
@@ -175,10 +186,9 @@ static void table_double(struct array *table)
 			;
 		slots[at] = old[i];
 	}
-	free(table->data);
-	table->data = (u8 *)slots;
-	table->used = (mask + 1) * sizeof(*slots);
-	table->room = table->used + 1;
+	memmove(old, slots, bytes);
+	array_resize(table, bytes);
+	table->used = bytes;
 }
 
 /* The slot that has these bytes, or else the free one in which they belong. */
