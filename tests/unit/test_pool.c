@@ -398,6 +398,18 @@ REPLICA_TEST(pool_late_member, "a member's open from before the move does not fe
 	check(has_right(RAFTBLK_MACHINE_IDS + 2, 5) && !has_right(2, 7));
 }
 
+REPLICA_TEST(pool_own_claim, "an open waits for its own machine, and fails only for another one")
+{
+	start_copies(3);
+	pass(2000);
+	wishes_open(2, 7, W1->rep.raft.term, now);
+	check(has_right(2, 7));
+	check(raftblk_may_open(&W1->rep, RAFTBLK_MACHINE_IDS + 2, false) == -EAGAIN);
+	check(raftblk_may_open(&W1->rep, RAFTBLK_MACHINE_IDS + 3, false) == -EBUSY);
+	hear_writer(2, 7, false);
+	check(!raftblk_may_open(&W1->rep, RAFTBLK_MACHINE_IDS + 2, false));
+}
+
 REPLICA_TEST(pool_own_take_over, "a member takes the volume from a client that its machine had")
 {
 	static struct raftblk_open open;

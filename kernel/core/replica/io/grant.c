@@ -134,6 +134,9 @@ int raftblk_may_open(struct raftblk_replica *rep, u32 node, bool blind)
 	/* This leader lets others open, but its own service has to stop first. */
 	if (err == -EAGAIN && !blind && rep->ini.owner.yields && raftblk_ini_serves(&rep->ini))
 		raftblk_lease_give_up(rep, rep->ini.owner.token);
+	/* A machine has one device.  So its other id will soon cease to claim the volume. */
+	if (err && raftblk_user_machine(rep, t->owner.node) == raftblk_user_machine(rep, node))
+		return -EAGAIN;
 	if (err)
 		return err < 0 ? err : -EBUSY;
 	if (raftblk_must_pass_on(rep, node))
