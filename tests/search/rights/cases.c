@@ -84,9 +84,14 @@ static struct search_case cases[] = {
 	      { [OPENS] = 1, [WRITES] = 1, [RIVAL_OPENS] = 1, [RIVAL_WRITES] = 1, [SWITCHES] = 1,
 		[CRASHES] = 1 }, .cache = true, .rival_leads = true),
 
-	LARGE("rival-late", WRITING | RIVALRY | E(RECEIVE) | E(FENCE),
-	      { [OPENS] = 1, [WRITES] = 2, [RIVAL_OPENS] = 1, [RIVAL_WRITES] = 1, [FENCES] = 1,
-		[DELAYS] = 1, [SILENCES] = 1 }),
+	LARGE("rival-late", WRITING | RIVALRY | E(RECEIVE),
+	      { [OPENS] = 1, [WRITES] = 2, [RIVAL_OPENS] = 1, [RIVAL_WRITES] = 1, [DELAYS] = 1,
+		[SILENCES] = 1 }),
+	LARGE("rival-moves", WRITING | FAILING | RIVALRY | E(FENCE),
+	      { [OPENS] = 1, [WRITES] = 1, [RIVAL_OPENS] = 1, [DISK_FAULTS] = 1, [FENCES] = 1,
+		[SILENCES] = 1 }),
+	LARGE("two-delays", WRITING | E(RECEIVE) | E(CUT) | E(RENEWED),
+	      { [OPENS] = 1, [WRITES] = 2, [TIMEOUTS] = 1, [ELECTIONS] = 1, [DELAYS] = 2 }),
 	LARGE("all-faults", WRITING | FAILING | RIVALRY | E(RECEIVE) | E(FENCE),
 	      { [OPENS] = 1, [WRITES] = 1, [RIVAL_OPENS] = 1, [DISK_FAULTS] = 1, [FENCES] = 1,
 		[DELAYS] = 1, [SILENCES] = 1 }, .rival_leads = true, .late_opens = true),
@@ -96,8 +101,8 @@ static struct search_case cases[] = {
 	      { [OPENS] = 2, [DISK_FAULTS] = 1, [ATTACHES] = 1, [TIMEOUTS] = 1, [DELAYS] = 1,
 		[SILENCES] = 1 }, .shared = true, .on_client = true),
 	LARGE("cache-late", SUSPENDING | FAILING | E(UNSHARE) | E(RECEIVE),
-	      { [OPENS] = 1, [WRITES] = 1, [SWITCHES] = 2, [DISK_FAULTS] = 1, [TIMEOUTS] = 1,
-		[DELAYS] = 1 }, .cache = true),
+	      { [OPENS] = 1, [WRITES] = 1, [SWITCHES] = 2, [DISK_FAULTS] = 1, [DELAYS] = 1 },
+	      .cache = true),
 	{ }
 };
 
