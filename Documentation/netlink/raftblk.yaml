@@ -218,6 +218,10 @@ definitions:
         name: devices
         value: 20
         doc: A device and its service do not depend on their machine's copy.  Since release 0.4.
+      -
+        name: witnesses
+        value: 21
+        doc: A pool can have machines that are only witnesses.  Since release 0.5.
   -
     type: enum
     name: cache-mode

@@ -137,6 +137,8 @@ enum raftblk_trouble {
  *	for more.  Since release 0.4.
  * @RAFTBLK_FEATURE_FLAG_DEVICES: A device and its service do not depend on their machine's
  *	copy.  Since release 0.4.
+ * @RAFTBLK_FEATURE_FLAG_WITNESSES: A pool can have machines that are only witnesses.
+ *	Since release 0.5.
  */
 enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_SECTIONS = 256,
@@ -151,6 +153,7 @@ enum raftblk_feature {
 	RAFTBLK_FEATURE_FLAG_CACHE = 131072,
 	RAFTBLK_FEATURE_FLAG_CATALOG = 524288,
 	RAFTBLK_FEATURE_FLAG_DEVICES = 1048576,
+	RAFTBLK_FEATURE_FLAG_WITNESSES = 2097152,
 };
 
 /**

@@ -88,6 +88,7 @@
 #define RAFTBLK_FEATURE_CACHE		0x20000ULL	/* see RAFTBLK_SECTION_CACHE */
 #define RAFTBLK_FEATURE_CATALOG		0x80000ULL	/* only the tool acts on it, in a pool */
 #define RAFTBLK_FEATURE_DEVICES		0x100000ULL	/* see RAFTBLK_ACCESS_INHERIT */
+#define RAFTBLK_FEATURE_WITNESSES	0x200000ULL	/* a pool's machine may be only a witness */
 
 /*
  * Node ids of machines that use a group without being its members.  Members have lower ones.

@@ -8,7 +8,7 @@
 SECTIONS_A=64 SECTIONS_B=128
 noise $TMP/data 65536
 noise $TMP/noise 4096 1
-is_on() { raftblk status vol --json | tr -d ' \n' | grep -q '"features":\["sections","history","paxos","writers","locks","keys","clients","hashes","grace","cache","catalog","devices"\]'; }
+is_on() { raftblk status vol --json | tr -d ' \n' | grep -q '"features":\["sections","history","paxos","writers","locks","keys","clients","hashes","grace","cache","catalog","devices","witnesses"\]'; }
 is_off() { raftblk status vol --json | tr -d ' \n' | grep -q '"features":\[\]'; }
 marks()		# marks DEV: in how many superblocks the bits of the features are set
 {

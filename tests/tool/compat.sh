@@ -23,6 +23,8 @@ ALL=$(bits)
 check "0.1 has no features" silently 0.1 0
 check "0.2 has seven" silently 0.2 7f
 check "also as its package calls it" silently 0.2+git20261226 7f
+check "0.4 has twelve" silently 0.4 1bff
+check "0.5 adds the witnesses of a pool" silently 0.5 3bff
 check "this release has all" silently "$OWN" "$ALL"
 check "so has an unknown one, with a warning" with_warning 9.0 "$ALL"
 refused "none is before the first" 2 "a release such as 0.1" \

@@ -295,7 +295,8 @@ static int attach(u8 token, u8 key)
 
 REPLICA_TEST(clients_feature, "a volume without the feature has no clients")
 {
-	start_upgraded(3, RAFTBLK_FEATURES & ~(RAFTBLK_FEATURE_CLIENTS | RAFTBLK_FEATURE_DEVICES));
+	start_upgraded(3, RAFTBLK_FEATURES & ~(RAFTBLK_FEATURE_CLIENTS | RAFTBLK_FEATURE_DEVICES |
+					       RAFTBLK_FEATURE_WITNESSES));
 	check(add(1, 1) == -EOPNOTSUPP);
 	upgrade_all(RAFTBLK_FEATURES);
 	check(!add(1, 1));

@@ -71,11 +71,12 @@ static const char *const spec_feature_names[] = {
 	[17] = "cache",
 	[19] = "catalog",
 	[20] = "devices",
+	[21] = "witnesses",
 };
 
 const struct spec_enum spec_feature = {
 	.names = spec_feature_names,
-	.nr = 21,
+	.nr = 22,
 };
 
 static const char *const spec_cache_mode_names[] = {

@@ -23,18 +23,20 @@
 	row("grace", RAFTBLK_FEATURE_GRACE, RAFTBLK_FEATURE_LOCKS, RAFTBLK_RELEASE(0, 3)) \
 	row("cache", RAFTBLK_FEATURE_CACHE, RAFTBLK_FEATURE_WRITERS, RAFTBLK_RELEASE(0, 3)) \
 	row("catalog", RAFTBLK_FEATURE_CATALOG, RAFTBLK_FEATURE_SECTIONS, RAFTBLK_RELEASE(0, 4)) \
-	row("devices", RAFTBLK_FEATURE_DEVICES, RAFTBLK_FEATURE_CLIENTS, RAFTBLK_RELEASE(0, 4))
+	row("devices", RAFTBLK_FEATURE_DEVICES, RAFTBLK_FEATURE_CLIENTS, RAFTBLK_RELEASE(0, 4)) \
+	row("witnesses", RAFTBLK_FEATURE_WITNESSES, RAFTBLK_FEATURE_DEVICES, RAFTBLK_RELEASE(0, 5))
 
 #define RAFTBLK_FEATURE_BIT(name, bit, needs, release)	| (bit)
 
 /* The features of this code. */
 #define RAFTBLK_FEATURES	(0 RAFTBLK_FEATURE_TABLE(RAFTBLK_FEATURE_BIT))
 
-/* Those of a shard.  Keys, locks, cache and device belong to its root, and it has no catalog. */
+/* Those of a shard.  Keys, locks, cache and device belong to its root, and it is in no pool. */
 #define RAFTBLK_SHARD_FEATURES \
 	(RAFTBLK_FEATURES & ~(RAFTBLK_FEATURE_KEYS | RAFTBLK_FEATURE_LOCKS | \
 			      RAFTBLK_FEATURE_GRACE | RAFTBLK_FEATURE_CACHE | \
-			      RAFTBLK_FEATURE_CATALOG | RAFTBLK_FEATURE_DEVICES))
+			      RAFTBLK_FEATURE_CATALOG | RAFTBLK_FEATURE_DEVICES | \
+			      RAFTBLK_FEATURE_WITNESSES))
 
 /* Those of a volume in a pool.  Keys and catalog belong to the pool. */
 #define RAFTBLK_POOLED_FEATURES \
@@ -43,7 +45,7 @@
 /* Those that a client can do without.  It writes through if it knows no cache. */
 #define RAFTBLK_INNER_FEATURES \
 	(RAFTBLK_FEATURE_HASHES | RAFTBLK_FEATURE_GRACE | RAFTBLK_FEATURE_CACHE | \
-	 RAFTBLK_FEATURE_CATALOG | RAFTBLK_FEATURE_DEVICES)
+	 RAFTBLK_FEATURE_CATALOG | RAFTBLK_FEATURE_DEVICES | RAFTBLK_FEATURE_WITNESSES)
 
 /* Does this code know all of @features, and does each of them come with those that it needs? */
 bool raftblk_features_ok(u64 features);

@@ -32,6 +32,7 @@ static_assert((u64)RAFTBLK_FEATURE_FLAG_GRACE == RAFTBLK_FEATURE_GRACE);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_CACHE == RAFTBLK_FEATURE_CACHE);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_CATALOG == RAFTBLK_FEATURE_CATALOG);
 static_assert((u64)RAFTBLK_FEATURE_FLAG_DEVICES == RAFTBLK_FEATURE_DEVICES);
+static_assert((u64)RAFTBLK_FEATURE_FLAG_WITNESSES == RAFTBLK_FEATURE_WITNESSES);
 
 int raftblk_put_address(struct sk_buff *skb, int attr, const struct raftblk_addr *addr)
 {

@@ -11,8 +11,8 @@ from rblab.release import Release, releases
 from _common import DEVICE, VOLUME, caught_up, each, expect, finish, up
 from _release import all_ok, down_all, form, read_disk, switch, up_all, write_disk
 
-FEATURE, FEATURE_BIT = 'catalog', 0x80000   # one of the newest features
-BEFORE_FEATURE = releases.BY_VERSION['0.3']     # the last release that lacks it
+FEATURE, FEATURE_BIT = 'witnesses', 0x200000    # one of the newest features
+BEFORE_FEATURE = releases.BY_VERSION['0.4']     # the last release that lacks it
 VERIFIED = r'^raftblk0 \(vol0\): verify has ended: 0 blocks differed, 0 were repaired$'
 HALF_MARKED = r'^raftblk: /dev/vda: superblock B is from before the last change and was rewritten'
 INCOMPAT = slice(24, 32)        # of the superblock

@@ -37,7 +37,7 @@ def one_is_left(lab):
     expect('members', members(n1), {1: 'voter'})
     expect('features', n1.status(VOLUME)['features'],
            ['sections', 'history', 'paxos', 'writers', 'locks', 'keys', 'clients', 'hashes', 'grace',
-            'cache', 'catalog', 'devices'])
+            'cache', 'catalog', 'devices', 'witnesses'])
     write_file(n1, 'three')
     return join_words(said)
 

@@ -102,7 +102,7 @@ def features(lab):
 
 
 def is_upgraded(node, name):
-    return 'devices' in node.status(f'{POOL}/{name}')['features']
+    return FEATURE in node.status(f'{POOL}/{name}')['features']
 
 
 def await_upgraded(lab, name):
@@ -110,9 +110,11 @@ def await_upgraded(lab, name):
              every=2)
 
 
-def refuses_new_features(node):
+def refuses_new_features(node, release):
     said = node.raftblk('upgrade', POOL, check=False, timeout=300)
     expect(f'exit code of an early upgrade, which says {said.err!r}', said.rc, 1)
+    if release.version != '0.3':
+        return
     refused(node, f'set {DB} copies=2 --yes', f"'raftblk upgrade {POOL}'")
     refused(node, f'balance {POOL}', f"'raftblk upgrade {POOL}'")
 
@@ -134,7 +136,7 @@ def run(lab, version=releases.LAST.version):
     pool.back_up(n3)
     pool.snapshot(n3, 'mixed')
     if is_behind:
-        refuses_new_features(n2)
+        refuses_new_features(n2, pool.release)
     _pool.create(n2, 'named', *_pool.SMALL, '--on', 'n3')
     pool.restart(n3)
     pool.write_on(n2)

@@ -126,7 +126,7 @@ static int enter_order(struct pool *p, void *arg)
  */
 static int prepare_order(struct pool *p, struct job *j)
 {
-	return enter_order(p, j) ?: pooled_upgrade(p, &j->v);
+	return enter_order(p, j) ?: pooled_allow_moves(p, &j->v);
 }
 
 static int enter_undo(struct pool *p, void *arg)
@@ -457,7 +457,7 @@ static int run_planned(struct pool *p, struct job *j)
 	int ret = store_read(p) ?: enter_planned(p, j);
 
 	if (!ret && !j->held)
-		ret = pooled_upgrade(p, &j->v) ?: store_change(p, enter_planned, j);
+		ret = pooled_allow_moves(p, &j->v) ?: store_change(p, enter_planned, j);
 	if (!ret && !j->held)
 		ret = finish_job(p, j);
 	if (ret)
