@@ -1,5 +1,15 @@
 # SPDX-License-Identifier: GPL-2.0
-"""The releases, oldest first.  Every test that is about releases takes them from here."""
+"""The releases, oldest first.  Every test that is about releases takes them from here.
+
+After a release:
+
+- Add it here, and raise the version in kernel/version.h and debian/changelog.
+- Run `tests/release/interface/record COMMIT` and `tests/release/make-images COMMIT`, and commit the
+  results.  They only grow.
+- A new kind of disk gets a class in tests/vm/scenarios/_kinds.py.
+- The release before gets a variant in the scenarios upgrade, upgrade_pool and released_pages*.
+- With a new feature, change FEATURE and BEFORE_FEATURE in _upgrade.py.
+"""
 
 from typing import NamedTuple
 

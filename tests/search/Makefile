@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-# Searches through all orders of a small case.  Each folder here with sources is one model.
+# Searches through all orders of a small case.  Each folder here is one model.
 #
 #   make run                     the small cases and the traces of all models
 #   make run MODELS=votes        of one model
@@ -15,7 +15,7 @@ top := $(abspath $(here)/../..)
 O ?= $(top)/build
 out := $(O)/search
 JOBS ?= 2
-MODELS ?= $(filter-out toy,$(sort $(patsubst $(here)/%/,%,$(dir $(wildcard $(here)/*/*.c)))))
+MODELS ?= rights votes
 
 compile := $(top)/userspace/cc $(CC) -O2 -g1
 WARN := -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare -Wno-missing-field-initializers

@@ -36,6 +36,9 @@
 /*
  * Define what the tool gets when it calls @name in another file.  The Makefile collects these names
  * for the linker's --wrap.  The original is __real_NAME.
+ *
+ * A seed cannot open files or start programs.  If it ends with "Bad system call", the tool has
+ * called something that has no model yet.  gdb with "set follow-fork-mode child" shows what.
  */
 #define REPLACE(type, name, ...) \
 	__typeof__(name) __wrap_##name, __real_##name; \

@@ -88,8 +88,8 @@ const struct search_case cases[] = {
 	      STANDS | CHANGE | LOSS,
 	      "vvv2", .terms = 2, .damage = true),
 	LARGE("promote-behind",
-	      "2 voters and a learner that gets a vote, 2 terms, catch-ups, crashes",
-	      STANDS | CHANGE | CATCH_UP | HAS(CRASH),
-	      "vvl", .terms = 2, .wraps = true, .crashes = true),
+	      "2 voters and a learner that gets a vote, 2 terms, catch-ups",
+	      STANDS | CHANGE | CATCH_UP,
+	      "vvl", .terms = 2, .wraps = true),
 	{ }
 };

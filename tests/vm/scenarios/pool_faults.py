@@ -1,7 +1,31 @@
 # SPDX-License-Identifier: GPL-2.0
 """Random faults below a pool give no wrong byte, and the tool's advice brings the pool back.
 
-The environment chooses, and testing.md has the details:
+Three machines have a volume with three copies and a volume with one, each with a writer.  The seed
+draws faults from KINDS in _faults_kinds.py.  Beside some, a command works: backup, snapshot, create
+or delete.  Three kinds test the pool's own work: a copy leaves beside a block that cannot be read,
+a copy is damaged in a crowded thin pool, and a disk refuses writes.
+
+The host knows which writes were acknowledged.  It judges a read before the repair, each copy after
+it, each clone, and each backup as qemu-img restores it.  The volume with three copies must go on
+without an error.  A command may fail during a fault if it says why, but a success must be right.
+
+The repair is only what `raftblk up`, `raftblk status` and the manual advise.  If they advise
+nothing that _faults_admin.py knows, the seed fails.  When all machines say OK, each must list all
+volumes.
+
+The judgement follows guarantees.md, and leaves out what that page does not promise:
+
+- No sector of a volume's data is damaged, because only `verify` finds that.
+- After a thin pool has failed, reads there are judged from when the copy has stopped.
+- The catalog changes between an older image and its return.
+- The tool may give up the volume with one copy, if its disk is set back, or if its thin pool, its
+  log or both superblocks are damaged.  Then its backup is restored.
+
+A replay draws the same faults, but the timing differs, so a race may need several runs.
+pool_faults_planted takes three guards out of the tool, and a seed has to show the harm of each.
+
+The environment chooses:
 
     SEED=n, SEEDS=n or SEEDS=a..b       which seeds
     FAULTS=n                            how many in each seed
