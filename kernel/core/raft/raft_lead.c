@@ -97,6 +97,19 @@ int raft_propose(struct raft *r, u64 now, const struct raftblk_entry *e, u64 *in
 	return raft_append_own(r, now, e, index);
 }
 
+/*
+ * The successor has the whole log, and may stand.  One more entry would make it lose, and leave the
+ * group without a leader.  So the transfer lasts until its request for votes can have come.  This
+ * leader's own election has shown how long the link and a vote take.
+ */
+static void raft_tell_to_stand(struct raft *r, u64 now, struct raft_peer *p)
+{
+	u64 wait = 2 * min(r->stuck.elected_in, 2 * r->params.election_ns);
+
+	p->owe.timeout_now = true;
+	r->lead.transfer_at = max(r->lead.transfer_at, now + wait + r->params.election_ns);
+}
+
 int raft_transfer(struct raft *r, u64 now, u32 to)
 {
 	int slot = raftblk_config_find(&r->config, to);
@@ -118,7 +131,7 @@ int raft_transfer(struct raft *r, u64 now, u32 to)
 	r->lead.transfer_to = to;
 	r->lead.transfer_at = now + 2 * r->params.election_ns;
 	if (r->peer[slot].counted == r->log->last)
-		r->peer[slot].owe.timeout_now = true;
+		raft_tell_to_stand(r, now, &r->peer[slot]);
 	return 0;
 }
 
@@ -270,7 +283,7 @@ void raft_lead_tick(struct raft *r, u64 now)
 	}
 	if (raft_lead_gives_up(r, now))
 		return;
-	/* A transfer fails if the other member does not win an election within an election time. */
+	/* The transfer has failed.  Writes get an election time before the next one begins. */
 	if (now + r->params.election_ns >= r->lead.transfer_at)
 		r->lead.transfer_to = 0;
 	if (!r->lead.term_start)
@@ -342,7 +355,7 @@ static void raft_lead_acked(struct raft *r, u64 now, struct raft_peer *p, u64 in
 	p->counted = index;
 	raft_lead_commit(r);
 	if (r->lead.transfer_to == p->id && p->counted == r->log->last)
-		p->owe.timeout_now = true;
+		raft_tell_to_stand(r, now, p);
 }
 
 /*

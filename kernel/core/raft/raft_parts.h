@@ -201,8 +201,8 @@ struct raft_peer {
  * @open_sectors: most space that uncommitted entries (@open_from, @open_to] take in any log
  * @tick_at: when to check heartbeats and majority next
  * @transfer_to: the member to which leadership is being transferred; 0: none
- * @transfer_at: when the next transfer may begin that no user has asked for: two election times
- *	after the last one began.  A transfer has failed if it takes longer than one election time
+ * @transfer_at: when the next transfer may begin that no user has asked for.  The last one is given
+ *	up an election time before that.  It gets one election time, or more if votes are slow
  * @paused: nothing is proposed, and no transfer begins; see raft_set_paused()
  * @lease_lost: a TIMEOUT_NOW was sent in this term.  It may arrive at any time and overrides
  *	votes withheld for this leader, so there is no lease before the next term
