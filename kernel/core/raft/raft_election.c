@@ -255,6 +255,19 @@ void raft_campaign(struct raft *r, u64 now, bool transfer)
 	}
 }
 
+/*
+ * Two members split the votes if they stand within the time that a message takes.  So over a long
+ * link, the pause after a lost election needs a range of several round trips.
+ */
+static void raft_allow_for_link(struct raft *r, u64 now)
+{
+	struct raft_election *e = &r->election;
+	u64 trip = e->vote_at ? now - min(now, e->vote_at) : 0;
+
+	if (trip > r->params.heartbeat_ns / 2)
+		e->vote_ns = max(e->vote_ns, min(4 * trip, r->params.election_ns));
+}
+
 /* The votes that count are no majority.  Do not wait for more if that cannot help. */
 static void raft_votes_lack(struct raft *r, u64 now, struct raft_tally t)
 {
@@ -263,6 +276,7 @@ static void raft_votes_lack(struct raft *r, u64 now, struct raft_tally t)
 	} else if (!raftblk_config_quorum(&r->config, t.hope) &&
 		   raft_paxos_is_met(r, r->paxos.need)) {
 		raft_paxos_gives_up(r);
+		raft_allow_for_link(r, now);
 		raft_ask_again(r, now);
 		r->election.vote_at = 0;
 	}

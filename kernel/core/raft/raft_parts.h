@@ -263,7 +263,7 @@ struct raft_follow {
  * @vote_at: when term or vote last changed or, if later, when this change became durable.  0: no
  *	change since the start, or this member has lost its election
  * @vote_ns: how long the other voters may need to write their votes: twice the time that this
- *	member needed.  0 once there is a leader
+ *	member needed, or more after a lost election over a long link.  0 once there is a leader
  * @random: state of the generator for election times
  */
 struct raft_election {
