@@ -229,13 +229,22 @@ static void packet_arrive(struct event *ev)
 	link_has_room(l);
 }
 
+/*
+ * An APPEND that overtakes another is refused, and may be sent again only after an election time.
+ * TCP never does that.  In the end phase no request may time out, so this fault has to end there.
+ */
+static bool keeps_order(const struct link *l)
+{
+	return is_tcp(l) || (sim.final && sim.set.params.io_timeout_ns);
+}
+
 static void packet_post(struct packet *p)
 {
 	struct link *l = p->link;
 	u64 at = sim.now + rnd_range(sim.set.net_min, sim.set.net_max);
 	struct event *ev;
 
-	if (is_tcp(l)) {
+	if (keeps_order(l)) {
 		at = max(at, l->last_at);
 		l->last_at = at;
 	} else if (chance(sim.set.reorder)) {
