@@ -182,6 +182,7 @@ static void link_connected(struct link *l);
 
 static void packet_deliver(const struct packet *p)
 {
+	const struct raftblk_wire_header *h = (const void *)p->bytes;
 	struct node *from = p->link->from, *to = p->link->to;
 
 	/* Even a peer that is not trusted is told that it was removed. */
@@ -190,6 +191,8 @@ static void packet_deliver(const struct packet *p)
 		return;
 	}
 	notice_restart(to, from);
+	if (h->type == RAFTBLK_MSG_VOTE_REQ && !raftblk_wire_check_header(h))
+		from->heard_standing = max(from->heard_standing, le64_to_cpu(h->term));
 	node_receive(to, p->from_id, p->bytes, p->len);
 	/* Its connection is closed, and it dials again.  A member that stops has read nothing. */
 	if (!to->stopping && is_superseded(from, to))

@@ -118,7 +118,10 @@ static void set_back_disks(struct node *n)
 	disk_set_back(&n->disk, kept.stable, after, n->disk.sectors - after);
 }
 
-/* A candidate's own vote is no promise to anybody.  If nobody knows its term, it has not won. */
+/*
+ * A candidate's own vote is no promise to anybody.  It has not won if nobody knows its term, or if
+ * only rivals do, which have not received its request.
+ */
 static void forget_unheard_candidacies(struct node *n)
 {
 	const struct node *m;
@@ -127,7 +130,7 @@ static void forget_unheard_candidacies(struct node *n)
 	for_each_node(m)
 		if (m != n)
 			heard = max(heard, m->rep.raft.term);
-	for (term = heard + 1; term < n->voted_size; term++)
+	for (term = min(heard, n->heard_standing) + 1; term < n->voted_size; term++)
 		if (n->voted[term] == n->id)
 			n->voted[term] = 0;
 }

@@ -514,6 +514,7 @@ struct node {
 	u64 *sh_term;
 	u64 *dur_term;
 	u64 *voted;
+	u64 heard_standing;	/* the highest term in which its request for votes has arrived */
 	u64 sh_size, voted_size;
 	u64 sh_first;
 	u64 sh_head;		/* position of the oldest entry that was kept */
