@@ -138,10 +138,13 @@ struct raftblk_wire_lock {
 /**
  * struct raftblk_wire_share - body of CHANGE_REQ for SHARE.  Release 0.2 knows only @change
  * @epoch: see change.h
+ * @only_older: 0 or 1; see change.h.  Since release 0.5
  */
 struct raftblk_wire_share {
 	struct raftblk_wire_change change;
 	__le64 epoch;
+	__u8 only_older;
+	__u8 reserved[7];
 };
 
 /**

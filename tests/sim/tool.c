@@ -154,9 +154,9 @@ static void unfence(struct node *n)
 }
 
 /* Return the epoch that the shards were told. */
-static u64 unshare_shards(void)
+static u64 unshare_shards(bool only_older)
 {
-	struct raftblk_change c = CHANGE(SHARE);
+	struct raftblk_change c = CHANGE(SHARE, .only_older = only_older);
 	const struct node *owner;
 
 	tool_pass(rnd(chance(300) ? 4 * ELECTION : MSEC));
@@ -176,9 +176,9 @@ void tool_share(bool shared)
 	trace("tool: shared=%s", shared ? "yes" : "no");
 	if (shared) {
 		for (u32 tries = 0; ask(0, c, -EBUSY) == -ESTALE && tries < 4; tries++)
-			c.epoch = unshare_shards() ?: RAFTBLK_NO_EPOCH;
+			c.epoch = unshare_shards(true) ?: RAFTBLK_NO_EPOCH;
 	} else if (!ask(0, c, -ETXTBSY)) {
-		unshare_shards();
+		unshare_shards(false);
 		rights_unshared();
 	}
 }

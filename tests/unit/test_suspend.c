@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Sharing suspends the write cache.  The tests play the device, and a client that owns it. */
 #include "../../kernel/core/device/writeback.h"
-#include "../../kernel/core/replica/internal.h"
+#include "../../kernel/core/replica/admin/admin.h"
+#include "../../userspace/port/format_user.h"
 #include "peers.h"
 
 #define CLIENT	(RAFTBLK_CLIENT_IDS + 1)
@@ -142,6 +143,39 @@ REPLICA_TEST(suspend_set_shared, "a shared volume gets the cache if its last own
 {
 	client_owns(false, true);
 	check(!share(true) && !cache(true));
+}
+
+static void propose(u32 what, u32 node, u64 epoch)
+{
+	struct raftblk_entry e = raftblk_access_entry(what, node, epoch);
+	u64 index;
+
+	check(!raftblk_replica_propose(&W1->rep, &e, &index));
+}
+
+static bool writes(u32 node)
+{
+	return raftblk_writer_writes(raftblk_writers_find(&W1->rep.track.writers, node));
+}
+
+/* Two commands share the volume at once.  The slower one reaches a shard after a new claim. */
+REPLICA_TEST(suspend_shard_late, "a shard ends older rights, and keeps a writer that came later")
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_SHARE, .to = CLIENT + 1, .epoch = 20,
+				    .only_older = true };
+	union raftblk_change_body body;
+	u32 bytes = raftblk_change_body_encode(&c, &body);
+
+	start_upgraded(3, RAFTBLK_FEATURES);
+	W1->rep.super.shard = 1;
+	propose(RAFTBLK_ACCESS_SHARE, 0, 0);
+	for (u32 i = 0; i < 3; i++)
+		propose(RAFTBLK_ACCESS_OPEN, CLIENT + i, 10 + 10 * i);
+	check(!raftblk_change_decode(&c, &body.change, bytes) && !raftblk_share_begin(&W1->rep, &c));
+	check(!writes(CLIENT) && writes(CLIENT + 1) && writes(CLIENT + 2));
+	check(W1->rep.track.writers.shared && c.index == W1->rep.log.last);
+	/* The tool of release 0.4 sends a shorter body. */
+	check(!raftblk_change_decode(&c, &body.change, 40) && c.epoch == 20 && !c.only_older);
 }
 
 TEST(suspend_lost, "cache: one that has lost a write is not drained")

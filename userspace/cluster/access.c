@@ -115,6 +115,11 @@ static int unshare_shards(const struct target *t, struct raftblk_change *c)
 		return ret;
 	c->to = vol->owner;
 	c->epoch = vol->owner_token;
+	/* Another command may have shared the volume meanwhile.  The root's leader knows. */
+	if (c->only_older && vol->shared) {
+		c->epoch = 0;
+		return EXIT_OK;
+	}
 	if (!vol->quorum || !own_is(vol, RUNNING) || vol->shared)
 		return fail(EXIT_ERROR, "%s: this member does not know yet which machine may go on writing. The "
 			    "command is not finished; run it again, here or on another member", t->name);
@@ -123,7 +128,7 @@ static int unshare_shards(const struct target *t, struct raftblk_change *c)
 
 static bool has_other_token(struct nl_volume *vol, const void *token)
 {
-	return vol->owner_token != *(const u64 *)token;
+	return !vol->shared && vol->owner_token != *(const u64 *)token;
 }
 
 /*
@@ -137,7 +142,7 @@ static int share_root(const struct target *t)
 	int err = ask_group(t, 0, &c);
 
 	for (int tries = 0; err == -ESTALE && tries < SHARE_TRIES; tries++) {
-		struct raftblk_change end = { .kind = RAFTBLK_CHANGE_SHARE };
+		struct raftblk_change end = { .kind = RAFTBLK_CHANGE_SHARE, .only_older = true };
 		int ret;
 
 		arrival_await(t->nl, &t->group, ARRIVAL_MS, has_other_token, &c.epoch);

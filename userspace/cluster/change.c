@@ -66,6 +66,9 @@ static const struct refusal {
 
 	{ KIND(SHARE), EMEDIUMTYPE, "the leader or the machine that writes runs a release before 0.5, "
 	  "which cannot suspend the write cache; upgrade it, or first set cache=writethrough" },
+	{ KIND(SHARE), ETIMEDOUT, "the leader has not confirmed the change in time, but the change may "
+	  "still happen; 'raftblk status' shows whether it did. A machine that has lost cached writes has "
+	  "to close the volume before it can be shared" },
 	{ KIND(SHARE), ESTALE, "the volume keeps changing its owner; run this command again" },
 	{ KIND(SHARE), EBUSY, "a service or 'raftblk hold' has the volume, and relies on being its only "
 	  "writer; first run 'raftblk service remove' on all machines, or stop the resource in Pacemaker" },

@@ -167,6 +167,7 @@ u32 raftblk_change_body_encode(const struct raftblk_change *c, union raftblk_cha
 		return sizeof(body->lock);
 	case RAFTBLK_CHANGE_SHARE:
 		body->share.epoch = cpu_to_le64(c->epoch);
+		body->share.only_older = c->only_older;
 		return sizeof(body->share);
 	case RAFTBLK_CHANGE_KEYS:
 		body->change.part = c->keys_op;

@@ -50,6 +50,8 @@ struct raftblk_asker {
  * @epoch: SHARE, for a shard: the root's newest token.  An owner with a lower epoch loses its
  *	right.  To share a root: the epoch that all shards were told, or RAFTBLK_NO_EPOCH.  If the
  *	volume has had a cache, it has to be the newest token.  The tool of release 0.4 gives 0
+ * @only_older: SHARE, for a shard: only end the rights with a lower epoch.  A leader of release 0.4
+ *	ignores this, and goes by @shared and @to
  * @by: FENCE: node id of the member that asks, or 0
  * @if_idle: FENCE: refuse if @to has the device open for writing
  * @copies: REMOVE, in a pool: so many voters have to stay.  0: as many as the superblock says
@@ -160,6 +162,7 @@ struct raftblk_change {
 	bool writeback;
 	bool shared;
 	u64 epoch;
+	bool only_older;
 	u32 by;
 	bool if_idle;
 	u8 copies;

@@ -5,7 +5,7 @@
 
 static_assert(sizeof(struct raftblk_wire_change) == 32, "struct raftblk_wire_change");
 static_assert(sizeof(struct raftblk_wire_lock) == 72, "struct raftblk_wire_lock");
-static_assert(sizeof(struct raftblk_wire_share) == 40, "struct raftblk_wire_share");
+static_assert(sizeof(struct raftblk_wire_share) == 48, "struct raftblk_wire_share");
 static_assert(sizeof(struct raftblk_wire_keys) == 72, "struct raftblk_wire_keys");
 static_assert(sizeof(struct raftblk_wire_client) == 96, "struct raftblk_wire_client");
 static_assert(sizeof(struct raftblk_wire_resize_resp) == 16, "struct raftblk_wire_resize_resp");
@@ -62,7 +62,9 @@ static int decode_share(struct raftblk_change *c, const struct raftblk_wire_shar
 {
 	const struct raftblk_wire_change *d = &s->change;
 
-	c->epoch = bytes < sizeof(*s) ? 0 : le64_to_cpu(s->epoch);
+	if (bytes >= offsetof(struct raftblk_wire_share, only_older))
+		c->epoch = le64_to_cpu(s->epoch);
+	c->only_older = bytes >= sizeof(*s) && s->only_older;
 	c->shared = d->part;
 	c->to = le32_to_cpu(d->to);
 	return (d->to && (d->part || !raftblk_is_client(c->to))) || d->family || d->port ||

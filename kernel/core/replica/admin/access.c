@@ -194,10 +194,26 @@ static int unshare_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	return access_propose(rep, RAFTBLK_ACCESS_UNSHARE, stays, c);
 }
 
+/* The request may be late.  The volume may be shared by now, and have writers that have to stay. */
+static int older_rights_end(struct raftblk_replica *rep, struct raftblk_change *c)
+{
+	const struct raftblk_writers *t = &rep->track.writers;
+	const struct raftblk_writer *w;
+
+	for (w = t->row; w < t->row + t->nr; w++)
+		if (raftblk_writer_writes(w) && w->nonce < c->epoch &&
+		    access_propose(rep, RAFTBLK_ACCESS_CLOSE, w->node, c))
+			return -EAGAIN;
+	c->index = rep->log.last;
+	return 0;
+}
+
 int raftblk_share_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
 	const struct raftblk_writers *t = &rep->track.writers;
 
+	if (rep->super.shard && c->only_older)
+		return older_rights_end(rep, c);
 	/* No claim has made this shard shared, so its owner may be one whose right has ended. */
 	if (rep->super.shard && !c->shared && t->owner.node &&
 	    raftblk_writers_find(t, t->owner.node)->nonce < c->epoch)
