@@ -274,6 +274,13 @@ void raftblk_ini_set_lease(struct raftblk_initiator *ini, u64 until);
 int raftblk_ini_give_notice(struct raftblk_initiator *ini, u64 now, const struct raftblk_notice *n);
 /* Does this owner do so? */
 bool raftblk_ini_serves(const struct raftblk_initiator *ini);
+
+/* The owner of a service without leases has to lead, however slow its disk is. */
+static inline bool raftblk_ini_must_lead(const struct raftblk_initiator *ini)
+{
+	return ini->owner.token && ini->owner.wary && !raftblk_ini_serves(ini);
+}
+
 /* Tell the leader for a while that this machine would take the service, or cease to. */
 void raftblk_ini_stand_by(struct raftblk_initiator *ini, u64 now, bool on);
 /* What a leader has lately said about the present owner, or NULL. */
@@ -373,6 +380,9 @@ void raftblk_suspension_step(struct raftblk_initiator *ini);
 void raftblk_move_want(struct raftblk_initiator *ini, bool wanted);
 
 /* read.c */
+/* End this machine's read @req with the answer @m.  The request takes the message's data over. */
+void raftblk_read_got(struct raftblk_initiator *ini, struct raftblk_req *req,
+		      struct raftblk_msg *m);
 /* Return the place of the follower that reads for this machine, or -1. */
 int raftblk_helper_slot(const struct raftblk_initiator *ini);
 /* Say whether another member reads for this machine.  If that changes, all reads begin again. */

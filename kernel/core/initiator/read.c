@@ -109,6 +109,13 @@ static void queue_moves(struct raftblk_initiator *ini, struct raftblk_req *req)
 	}
 }
 
+void raftblk_read_got(struct raftblk_initiator *ini, struct raftblk_req *req, struct raftblk_msg *m)
+{
+	raftblk_req_end(ini, req, m->status ? -EIO : 0);
+	req->payload = m->payload;
+	m->payload = NULL;
+}
+
 void raftblk_receive_got(struct raftblk_initiator *ini, struct raftblk_msg *m)
 {
 	struct raftblk_req *req;
@@ -123,9 +130,7 @@ void raftblk_receive_got(struct raftblk_initiator *ini, struct raftblk_msg *m)
 		    (!m->status && m->bytes != req->nsect * 512))
 			continue;
 		queue_moves(ini, req);
-		raftblk_req_end(ini, req, m->status ? -EIO : 0);
-		req->payload = m->payload;
-		m->payload = NULL;
+		raftblk_read_got(ini, req, m);
 		return;
 	}
 }

@@ -423,6 +423,8 @@ bool raft_may_have_last_block(const struct raft *r, u64 now, u32 id);
  * there is none, or if it lacks more than RAFT_HAND_OVER_LAG entries.
  */
 u32 raft_successor(const struct raft *r, u64 now);
+/* Of the other members in @mask, the voter with data whose log reaches furthest, or NULL. */
+const struct raft_peer *raft_furthest(const struct raft *r, u32 mask);
 
 /**
  * raft_waits_for_data() - is the leader a witness that has to wait for a member with data?

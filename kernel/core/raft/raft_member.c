@@ -256,9 +256,8 @@ bool raft_may_have_last_block(const struct raft *r, u64 now, u32 id)
 	return lost;
 }
 
-u32 raft_successor(const struct raft *r, u64 now)
+const struct raft_peer *raft_furthest(const struct raft *r, u32 mask)
 {
-	u32 mask = raft_reachable(r, now);
 	const struct raft_peer *best = NULL;
 	u32 i;
 
@@ -267,8 +266,7 @@ u32 raft_successor(const struct raft *r, u64 now)
 
 		if (p->id == r->id || !(mask & (1U << i)) ||
 		    !(r->config.member[i].flags & RAFTBLK_MEMBER_NEW) ||
-		    !raftblk_member_has_data(&r->config.member[i]) ||
-		    p->counted + RAFT_HAND_OVER_LAG < r->log->last)
+		    !raftblk_member_has_data(&r->config.member[i]))
 			continue;
 		/*
 		 * If several have the same part of the log, prefer the one with the device open: it
@@ -278,7 +276,14 @@ u32 raft_successor(const struct raft *r, u64 now)
 		    (p->counted == best->counted && p->holding && !best->holding))
 			best = p;
 	}
-	return best ? best->id : 0;
+	return best;
+}
+
+u32 raft_successor(const struct raft *r, u64 now)
+{
+	const struct raft_peer *best = raft_furthest(r, raft_reachable(r, now));
+
+	return best && best->counted + RAFT_HAND_OVER_LAG >= r->log->last ? best->id : 0;
 }
 
 void raft_step_aside(struct raft *r, u64 now)

@@ -41,18 +41,16 @@ static u64 waits_since(const struct raftblk_replica *rep)
 /*
  * A long queue makes requests old although all is well.  So what counts is for how long the oldest
  * request has been the oldest.  A writer that neither leads nor hears a leader can neither read nor
- * write, even if no request shows it, or if io_timeout_ns ends them all.  A service without leases
- * has to lead.
+ * write, even if no request shows it, or if io_timeout_ns ends them all.
  */
 static void watch_requests(struct raftblk_replica *rep)
 {
 	struct raftblk_health *all = &rep->health;
 	bool owns = rep->ini.owner.token;
-	bool must_lead = rep->ini.owner.wary && !raftblk_ini_serves(&rep->ini);
 	bool writes = !list_empty(&rep->ini.write.waiting) || !list_empty(&rep->ini.write.proposed);
 
 	watch(rep, &all->lead, owns && !raft_leads(&rep->raft) &&
-	      (must_lead || !raftblk_forward_hears(&rep->ini)), 0);
+	      (raftblk_ini_must_lead(&rep->ini) || !raftblk_forward_hears(&rep->ini)), 0);
 	watch(rep, &all->writes, owns && writes, rep->ini.write.completed);
 	watch(rep, &all->reads, owns && !list_empty(&rep->ini.read.waiting),
 	      rep->ini.read.completed);

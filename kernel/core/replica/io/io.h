@@ -69,6 +69,13 @@ void raftblk_admit_step(struct raftblk_replica *rep);
 void raftblk_queue_drop(struct raftblk_replica *rep);
 
 /* rounds.c */
+struct raftblk_waiting {
+	u32 nr;
+	u32 bytes;
+};
+
+/* Count the writes that wait to be appended, but stop when there are @enough. */
+struct raftblk_waiting raftblk_writes_waiting(const struct raftblk_replica *rep, u32 enough);
 /* Leader with timing.flush_ns: should the writes that wait go on waiting, and be appended later? */
 bool raftblk_round_waits(struct raftblk_replica *rep);
 

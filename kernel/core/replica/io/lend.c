@@ -199,14 +199,14 @@ static void deliver(struct raftblk_replica *rep, struct raftblk_req *req, struct
 {
 	u32 at;
 
-	for (at = 0; req->peer && at < m->bytes; at += RAFTBLK_MAP_BYTES)
+	if (!req->peer) {
+		raftblk_read_got(&rep->ini, req, m);
+		return;
+	}
+	for (at = 0; at < m->bytes; at += RAFTBLK_MAP_BYTES)
 		memcpy(rep->ops.map(req->payload, at), rep->ops.map(m->payload, at),
 		       min_t(u32, m->bytes - at, RAFTBLK_MAP_BYTES));
 	raftblk_req_end(&rep->ini, req, 0);
-	if (req->peer)
-		return;
-	req->payload = m->payload;
-	m->payload = NULL;
 }
 
 /* With EAGAIN, the follower is well, but does not vouch for these blocks yet. */

@@ -12,18 +12,17 @@
 #define DEEP_ROUNDS	3		/* so many such rounds in a row show a deep queue */
 #define FULL_BYTES	(256U << 10)	/* so much need not wait for more */
 
-/* Return how many writes wait to be appended, or RAFTBLK_RECORD_MAX_ENTRIES if they are enough. */
-static u32 count_waiting(const struct raftblk_replica *rep)
+struct raftblk_waiting raftblk_writes_waiting(const struct raftblk_replica *rep, u32 enough)
 {
-	u32 nr = rep->queue.nr, bytes = rep->queue.bytes;
+	struct raftblk_waiting w = { rep->queue.nr, rep->queue.bytes };
 	const struct raftblk_req *req;
 
 	list_for_each_entry(req, &rep->ini.write.waiting, link) {
-		bytes += req->payload ? req->nsect * 512 : 0;
-		if (++nr >= RAFTBLK_RECORD_MAX_ENTRIES)
+		w.bytes += req->payload ? req->nsect * 512 : 0;
+		if (++w.nr >= enough)
 			break;
 	}
-	return bytes >= FULL_BYTES ? RAFTBLK_RECORD_MAX_ENTRIES : nr;
+	return w;
 }
 
 /* Over a long link, the commit comes long after the flush.  Then the flush sets the pace. */
@@ -36,8 +35,9 @@ static bool round_has_ended(struct raftblk_replica *rep, u64 flush_ns)
 bool raftblk_round_waits(struct raftblk_replica *rep)
 {
 	u64 flush_ns = min(rep->timing.flush_ns, rep->raft.params.heartbeat_ns);
+	struct raftblk_waiting w = raftblk_writes_waiting(rep, RAFTBLK_RECORD_MAX_ENTRIES);
+	u32 waiting = w.bytes >= FULL_BYTES ? RAFTBLK_RECORD_MAX_ENTRIES : w.nr;
 	struct raftblk_round *r = &rep->round;
-	u32 waiting = count_waiting(rep);
 
 	if (waiting < RAFTBLK_RECORD_MAX_ENTRIES) {
 		if (!round_has_ended(rep, flush_ns))

@@ -30,12 +30,9 @@ static bool keeps_up(const struct raftblk_replica *rep)
 /* Do more writes wait for room than for their commit?  Then they could be twice as fast. */
 static bool most_writes_wait(const struct raftblk_replica *rep)
 {
-	u64 open = rep->log.last - rep->raft.commit, waiting = rep->queue.nr;
-	const struct raftblk_req *req;
+	u32 open = rep->log.last - rep->raft.commit;
+	u32 waiting = raftblk_writes_waiting(rep, open + 1).nr;
 
-	list_for_each_entry(req, &rep->ini.write.waiting, link)
-		if (++waiting > open)
-			break;
 	return waiting > open;
 }
 
@@ -61,32 +58,20 @@ static bool has_time_to_spare(const struct raftblk_replica *rep, u32 slot)
 static u32 choose_successor(const struct raftblk_replica *rep)
 {
 	const struct raft *r = &rep->raft;
-	const struct raft_peer *best = NULL;
+	const struct raft_peer *best;
 	u32 i, mask = 0;
 
-	for (i = 0; i < r->config.nr; i++) {
-		const struct raftblk_member *m = &r->config.member[i];
-
-		if (m->id == r->id || !has_time_to_spare(rep, i))
-			continue;
-		mask |= 1U << i;
-		if (m->flags & RAFTBLK_MEMBER_NEW && raftblk_member_has_data(m) &&
-		    (!best || r->peer[i].counted > best->counted))
-			best = &r->peer[i];
-	}
+	for (i = 0; i < r->config.nr; i++)
+		if (r->peer[i].id != r->id && has_time_to_spare(rep, i))
+			mask |= 1U << i;
+	best = raft_furthest(r, mask);
 	return best && raftblk_config_quorum(&r->config, mask) ? best->id : 0;
-}
-
-/* A service without a lease has to lead, however slow its disk is. */
-static bool must_lead(const struct raftblk_replica *rep)
-{
-	return rep->ini.owner.token && rep->ini.owner.wary && !raftblk_ini_serves(&rep->ini);
 }
 
 /* Only the leader compares the copies, so a transfer would end that. */
 static bool must_stay(const struct raftblk_replica *rep)
 {
-	return raftblk_only_leader_writes(rep) || must_lead(rep) ||
+	return raftblk_only_leader_writes(rep) || raftblk_ini_must_lead(&rep->ini) ||
 	       rep->verify.state != RAFTBLK_VERIFY_OFF;
 }
 
@@ -136,6 +121,6 @@ void raftblk_slow_step(struct raftblk_replica *rep)
 
 void raftblk_slow_tell(const struct raftblk_replica *rep, struct raftblk_msg *m)
 {
-	m->ack.slow = raftblk_disk_is_slow(rep) && !must_lead(rep);
+	m->ack.slow = raftblk_disk_is_slow(rep) && !raftblk_ini_must_lead(&rep->ini);
 	m->ack.spare = rep->slow.spare && keeps_up(rep) && !raftblk_disk_is_slow(rep);
 }
