@@ -39,5 +39,5 @@ def claimed(lab: Lab, device: str) -> Iterator[None]:
 
 
 def set_delay(node: Node, ms: float) -> None:
-    """A write with FUA takes so much longer than another one, by the machine's clock."""
+    """Delay each write with FUA by `ms`, on the machine's clock."""
     node.run(f'echo {ms * 1e3:.0f} >/sys/module/fua/parameters/delay_us')

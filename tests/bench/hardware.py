@@ -92,7 +92,7 @@ class Disk:
         return max(per(1e6, self.scattered) - self.serve_us(4096, self.mb_s), 0)
 
     def model(self, lag=1):
-        """struct model of tests/vm/disk.c.  lag: everything takes so many times as long"""
+        """struct model of tests/vm/disk.c.  lag: the factor for all times"""
         return [us * lag for us in (
             *(ms * 1e3 for ms in (self.write_ms, self.read_ms, self.flush_ms)),
             per(1e6, self.iops), per(1024, self.mb_s), per(1024, self.read_mb_s),

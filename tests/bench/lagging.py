@@ -15,8 +15,8 @@ import meter
 from volumes import Raftblk
 
 BURST = fio.named('randwrite-qd32')
-HELD_SECONDS = 5        # a leader that is still there after so long with a full backlog stays
-MOST_LOGS = 4           # after so many times the log's size, the slow copy must have fallen behind
+HELD_SECONDS = 5        # a leader that keeps a full backlog for this time will not hand over
+MOST_LOGS = 4           # the most to write until the slow copy falls behind, in sizes of the log
 POLL = 2                # seconds of the host
 
 

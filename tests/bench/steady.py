@@ -19,8 +19,8 @@ RAMP_SLOW = 6           # so that raftblk does not take a pause of the host for 
 SETTLE_TRIPS = 8        # round trips in which TCP finds its speed
 SLICE = 32              # writes of 4 KiB that apply may gather on a thin volume
 SINGLES = 64            # the least of them in a window at depth 1
-THIN_SINGLES = 256      # the same for new chunks: apply tries without slices again after so many
-THIN_SECONDS = 1        # so often a thin pool commits by itself, and a volume on it checkpoints
+THIN_SINGLES = 256      # the same for new chunks: the writes after which apply tries without slices
+THIN_SECONDS = 1        # the period of a thin pool's own commits, and of its volumes' checkpoints
 SETTLE_READS = 1024     # in which a system finds out how to share them among its disks
 PGBENCH_RAMP = 8 << 20  # for all systems alike: the first change of a page logs all of it
 
@@ -75,7 +75,7 @@ class Run:
         return SLICE if self.batch and self.workload.is_raw and not self.is_queued() else depth
 
     def least_requests(self, row):
-        """So many have to count in a window."""
+        """The least number of requests that a window has to count."""
         if self.is_queued() or not self.workload.is_raw:
             return self.period(row)
         if self.workload.needs:

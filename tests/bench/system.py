@@ -23,8 +23,8 @@ class System:
 
     name = title = ''
     nodes = 1               # how many machines take part
-    cache_bytes = 0         # so many writes complete before any has to wait
-    adapts_bytes = 0        # so many writes pass until it has adapted to another disk
+    cache_bytes = 0         # what can be written before a write has to wait
+    adapts_bytes = 0        # what has to be written until it has adapted to another disk
 
     def __init__(self, sizes: dict[str, str]) -> None:
         self.sizes = sizes

@@ -40,7 +40,7 @@ struct raftblk_replica;
  * @apply_bytes: no further entry is written to the data area while this many bytes are under way
  * @apply_lead: a batch is written faster than the next one gathers, by one part in 2 ** @apply_lead
  * @thin_sectors: 0, or log and data area are on one thin volume, whose chunks have this size
- * @slice_bytes: there, apply writes so much at a time while its new chunks delay the log
+ * @slice_bytes: there, the size of apply's batches while its new chunks delay the log
  * @clear_sectors: there, the log gets new chunks in steps of this size
  * @round_ns: writes go in rounds if each record waits for a flush that takes at least this long;
  *	0: the disk has FUA, or needs no flush
@@ -140,7 +140,7 @@ struct raftblk_replica_params {
  *	because an owner that was replaced must not see the next one's data
  * @clean: the data area has exactly what is committed, except in the ranges that are pending.  And
  *	nothing runs here that has to know of each read, such as a repair
- * @lend: so many small reads had better go to the replica, because it would lend them
+ * @lend: how many small reads should go to the replica, because it would lend them
  *
  * The worker gets the gate from raftblk_replica_gate(), and publishes a copy for readers.  A read
  * that begins while the gate is open, and is not pending, sees every write that completed earlier.

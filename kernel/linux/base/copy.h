@@ -53,7 +53,7 @@ struct raftblk_published_gate {
  * @direct_begun: number of direct reads that are in flight or have succeeded
  * @direct_reads, @direct_read_bytes: number and size of direct reads that have succeeded
  * @direct_ns: how long the small ones among them have taken lately.  An update may get lost
- * @lend_room: so many small reads are to go to the worker, which would lend them
+ * @lend_room: how many more small reads go to the worker, because it would lend them
  * @direct_sector: where the last direct read began, on the lower device
  * @testing: a test read is in flight; only the worker uses this
  * @readers: keeps the lower device open for direct reads; @unread is completed after the last one

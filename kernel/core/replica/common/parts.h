@@ -147,7 +147,7 @@ struct raftblk_timed_record {
  *
  * The conclusions:
  * @flush_ns: 0, or each record waits for a flush, and takes at least this long
- * @sliced_bytes: so many bytes are to be applied in slices
+ * @sliced_bytes: how many more bytes apply writes in slices
  * @clears: the next small record is to take zeros along, for the chunks ahead of it
  */
 struct raftblk_timing {

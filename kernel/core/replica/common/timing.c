@@ -11,10 +11,10 @@
 
 #define SPAN_RECORDS	16		/* records in a span */
 #define TIMED_BYTES	(256U << 10)	/* a larger record is slow because of its size */
-#define FLUSH_TIMES	8		/* a flush takes at least as long as so many writes */
-#define SLOW_RECORDS	3		/* so many slow records in a row begin the slices */
-#define SLICES		8		/* so many slices follow */
-#define SLOW_CHUNKS	4		/* so many slow chunks in a row: a new ring is in use */
+#define FLUSH_TIMES	8		/* a flush is at least this much slower than a write */
+#define SLOW_RECORDS	3		/* slow records in a row that begin the slices */
+#define SLICES		8		/* slices that follow such records */
+#define SLOW_CHUNKS	4		/* slow chunks in a row that show a new ring */
 
 static u64 shorter(u64 a, u64 b)
 {
@@ -93,7 +93,11 @@ void raftblk_timing_record_begins(struct raftblk_replica *rep, struct raftblk_lo
 		r->began_at = 0;
 }
 
-/* If no entry was applied in this span, the last conclusion stands. */
+/*
+ * Records wait for a flush if they take far longer than apply's writes.  A span in which no such
+ * write was timed cannot show that, so it begins no rounds.  But it ends them if its records were
+ * fast, because a busy apply may never be timed again.
+ */
 static void span_ends(struct raftblk_replica *rep)
 {
 	struct raftblk_timing *t = &rep->timing;

@@ -10,8 +10,8 @@
 
 #define SHARE_UNIT	4	/* a share grows or shrinks by this part of a read */
 #define SHARE_MAX	(32 * SHARE_UNIT)
-#define OWN_EVERY	32	/* at least one read in so many shows how fast the own disk is */
-#define TRIAL_TIMES	256	/* a slow answer is followed by a pause that is so much longer */
+#define OWN_EVERY	32	/* lent reads in a row, after which one times the own disk */
+#define TRIAL_TIMES	256	/* the pause after a slow answer, in multiples of its time */
 #define TRIAL_PAUSE_MAX	8	/* in election times */
 
 /* ---- how many reads each follower gets ---- */

@@ -135,7 +135,7 @@ struct raftblk_queue {
  * struct raftblk_round - leader: the writes that it has last appended together
  * @writes: how many were appended at @began_at; 0: the round has ended
  * @deep: how many rounds in a row had many writes.  A burst before an fsync is not waited for
- * @expected, @until: the next round waits for so many writes, but no longer than until then
+ * @expected, @until: how many writes the next round waits for, and when it stops waiting
  */
 struct raftblk_round {
 	u64 began_at;

@@ -9,8 +9,8 @@
 #include "io.h"
 
 #define MANY		8		/* writes in a round that is worth waiting for */
-#define DEEP_ROUNDS	3		/* so many such rounds in a row show a deep queue */
-#define FULL_BYTES	(256U << 10)	/* so much need not wait for more */
+#define DEEP_ROUNDS	3		/* such rounds in a row that show a deep queue */
+#define FULL_BYTES	(256U << 10)	/* a round of this size waits for no more writes */
 
 struct raftblk_waiting raftblk_writes_waiting(const struct raftblk_replica *rep, u32 enough)
 {

@@ -8,7 +8,7 @@
  */
 #include "io.h"
 
-#define AWAY_SPANS	30	/* in params.slow_ns: for so long, the copy has to keep up */
+#define AWAY_SPANS	30	/* how long the copy has to keep up, in params.slow_ns */
 #define DOUBLINGS	4	/* each hand-over in a row doubles that time */
 
 static u64 away_ns(const struct raftblk_replica *rep)
