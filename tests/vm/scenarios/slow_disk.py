@@ -28,6 +28,23 @@ def followers_read(lab):
     expect('the followers have read most of it', sum(lent) > own)
 
 
+def reads_pass_writes(lab):
+    """Writes that cannot be committed fill the budget.  A read must not wait for room there."""
+    n1, *followers = lab
+    for node in followers:
+        node.disks[0].ask('stall')
+    writer = n1.spawn(f'dd if=/dev/zero of={DEVICE} bs=24M count=1 seek=32M '
+                      'oflag=direct,seek_bytes')
+    lab.wait(lambda: n1.run('grep -qs raftblk_budget_wait /proc/[0-9]*/stack && echo full',
+                            check=False).out, 120, 'the budget to be full', 0.2)
+    n1.run(f'dd if={DEVICE} of=/dev/null bs=16k count=8 iflag=direct', timeout=120)
+    serve_in(lab, n1, 0)
+    for node in followers:
+        node.disks[0].ask('go')
+    writer.wait(300)
+    caught_up(lab, 300)
+
+
 def another_leads(lab):
     n1, n2, _ = lab
     writer = n1.spawn(f'{FIO} --rw=randwrite --loops=1000 --verify_backlog=1024 --verify_fatal=1 '
@@ -57,6 +74,9 @@ def run(lab):
     serve_in(lab, n1, 20)
     lab.say('reads')
     followers_read(lab)
+    lab.say('reads beside writes that wait')
+    reads_pass_writes(lab)
+    serve_in(lab, n1, 20)
     lab.say('writes')
     another_leads(lab)
     serve_in(lab, n1, 0)
