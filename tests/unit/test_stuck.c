@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Members that are up but useless: the disk does not answer, or nobody receives what they send. */
+#include "../../kernel/core/raft/raft_internal.h"
 #include "world.h"
 
 /* From now on every operation hangs, and one is in flight. */
@@ -193,12 +194,22 @@ REPLICA_TEST(owner_unheard, "a leader that the owner does not hear makes way for
 	ended(submit(W1, RAFTBLK_OP_WRITE, 0, 8, 0xaa), 0);
 }
 
-/* Let W1 lead, commit its no-op and then fail.  Return for how long it lets others lead. */
-static u64 pause_after_failure(bool writes)
+/* W1 leads, and gets nothing done.  Return for how long it then lets others lead. */
+static u64 pause_after_giving_up(void)
 {
 	struct raft *r = &W1->rep.raft;
+
+	for (u32 i = 0; i < 40000 && r->role == RAFT_LEADER; i++) {
+		raft_lead_wanted(r, now);
+		pass(1);
+	}
+	return r->stuck.aside_until - now;
+}
+
+/* Let W1 lead, commit its no-op and then fail. */
+static u64 pause_after_failure(bool writes)
+{
 	static struct raftblk_open open;
-	u32 i;
 
 	W1->unready = 0;
 	pass(35000);
@@ -208,11 +219,7 @@ static u64 pause_after_failure(bool writes)
 		raftblk_ini_close(&W1->rep.ini, now);
 	}
 	pass(500);
-	for (i = 0; i < 40000 && r->role == RAFT_LEADER; i++) {
-		raft_lead_wanted(r, now);
-		pass(1);
-	}
-	return r->stuck.aside_until - now;
+	return pause_after_giving_up();
 }
 
 REPLICA_TEST(pause_grows, "a leader that commits only its no-op stands aside for longer each time")
@@ -223,6 +230,22 @@ REPLICA_TEST(pause_grows, "a leader that commits only its no-op stands aside for
 	first = pause_after_failure(false);
 	check(pause_after_failure(false) > first * 3 / 2);
 	check(pause_after_failure(true) < first * 3 / 2);
+}
+
+REPLICA_TEST(pause_for_votes, "a leader that gives up stands aside for longer if votes are slow")
+{
+	struct raft *r = &W1->rep.raft;
+
+	start_all(3);
+	pass(5000);
+	W2->hold = W3->hold = BIT_ACT(VOTE_WRITE);
+	raft_campaign(r, now, true);
+	pass(2000);
+	check(r->role == RAFT_CANDIDATE);
+	world_release(W2);
+	world_release(W3);
+	pass(500);
+	check(raft_leads(r) && pause_after_giving_up() > 10000 * MS);
 }
 
 REPLICA_TEST(read_times_out, "a disk that hangs gets no more reads, so that these can time out")
