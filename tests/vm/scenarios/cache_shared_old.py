@@ -6,7 +6,7 @@ from rblab.release import Release, releases
 from _cache import switch_on
 from _clients import add, attach
 from _common import VOLUME, each, expect, expect_refusal
-from _release import form
+from _release import all_ok, form, switch, up_all
 from cache_shared import Volume
 
 LAB = {'nodes': 3, 'disk': '32M', 'slow': 2}
@@ -16,8 +16,13 @@ LONG = True
 
 def run(lab):
     new, old, client = lab
-    each([old, client], Release(lab, releases.BY_VERSION['0.4'].commit).install)
+    # Release 0.4 cannot join a volume that has today's features.
+    each(lab, Release(lab, releases.BY_VERSION['0.4'].commit).install)
     form([new, old], '--size', '8M')
+    switch(new, Release(lab))
+    up_all([new])
+    all_ok([new, old])
+    new.raftblk('transfer', VOLUME, new.name, timeout=120)
     client.load()
     attach(client, *add(new, client.name))
     switch_on(lab)
