@@ -76,6 +76,16 @@ void command_create_on(struct node *n, u32 number, u32 copies, const char *on)
 	mean(n, CREATE, name)->copies = copies;
 }
 
+/* @copies: the pool's default, which the command does not name */
+void command_create_default(struct node *n, u32 number, u32 copies)
+{
+	char name[RAFTBLK_NAME_LEN];
+
+	sprintf(name, "name%u", number);
+	command(n, "create " POOL "/%s --size 1G", name);
+	mean(n, CREATE, name)->copies = copies;
+}
+
 void command_clone(struct node *n, struct snapshot *s, u32 name)
 {
 	create(n, name, chance(500) ? 3 : rnd_range(1, 4), s);
@@ -114,6 +124,13 @@ void command_copies(struct node *n, struct volume *v, u32 copies)
 	command(n, "set " POOL "/%s copies=%u --yes%s", v->name, copies, force ? " --force" : "");
 	mean(n, SET_COPIES, v->name)->copies = copies;
 	n->command.intent.force = force;
+}
+
+/* @all: the volumes too.  Then the intent has no name. */
+void command_pool_copies(struct node *n, u32 copies, bool all)
+{
+	command(n, "set " POOL " copies=%u%s", copies, all ? " --all --yes" : "");
+	mean(n, all ? SET_COPIES : OTHER, "")->copies = copies;
 }
 
 void command_move(struct node *n, struct volume *v, u32 from, u32 to)

@@ -135,6 +135,44 @@ static void two_losses(void)
 	node_power_off(&w.node[3], FOR_EVER);
 }
 
+/* ---- the default number of copies ---- */
+
+static void succeeds(struct node *n)
+{
+	if (await_command(n))
+		wrong("'%s' fails", n->command.line);
+	run_for(SETTLE_MS);
+}
+
+static void have_copies(u32 first, u32 second)
+{
+	if (w.volume[0].group.nr != first || w.volume[1].group.nr != second)
+		wrong("the volumes do not have %u and %u copies", first, second);
+}
+
+/* New volumes follow the default, and old ones follow --all.  The first --all is interrupted. */
+static void default_copies(void)
+{
+	begin(4);
+	for (u32 copies = 1; copies <= 2; copies++) {
+		command_pool_copies(N1, copies, false);
+		succeeds(N1);
+		command_create_default(N2, copies, copies);
+		succeeds(N2);
+	}
+	have_copies(1, 2);
+	command_pool_copies(N3, 3, true);
+	run_until(w.volume[0].copies == 3);
+	process_end(&N3->command);
+	command_pool_copies(N2, 3, true);
+	if (await_command(N2))
+		wrong("'%s' fails", N2->command.line);
+	have_copies(3, 3);
+	command_pool_copies(N1, 2, true);
+	succeeds(N1);
+	have_copies(2, 2);
+}
+
 /* ---- room ---- */
 
 /*
@@ -243,7 +281,8 @@ static void stopped_unreported(void)
 const struct directed directed_tests[] = {
 	DIRECTED(silent_lvm), DIRECTED(unlisted_voter), DIRECTED(set_back_untagged),
 	DIRECTED(two_losses), DIRECTED(filled_unseen), DIRECTED(started_unseen),
-	DIRECTED(small_copy_damaged), DIRECTED(stopped_unreported), { NULL },
+	DIRECTED(small_copy_damaged), DIRECTED(stopped_unreported), DIRECTED(default_copies),
+	{ NULL },
 };
 
 void directed_run(const struct directed *test)

@@ -92,7 +92,7 @@ static void check_order(struct volume *v, const struct pool_volume *old,
 	const struct intent *meant = &current->intent;
 	bool back = takes_back(old, new);
 
-	if (meant->kind < SET_COPIES || (meant->kind != BALANCE && strcmp(meant->name, v->name)) ||
+	if (meant->kind < SET_COPIES || (meant->name[0] && strcmp(meant->name, v->name)) ||
 	    (!back && new->copies != (meant->copies ?: old->copies)))
 		wrong("nobody has asked for other copies of v%u", v->nr);
 	if (!v->upgraded)

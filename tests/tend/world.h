@@ -631,6 +631,8 @@ void directed_run(const struct directed *test);
 /* Type 'raftblk' and these words. */
 void command(struct node *n, const char *format, ...) __attribute__((format(printf, 2, 3)));
 void command_create(struct node *n, u32 name);
+void command_create_default(struct node *n, u32 number, u32 copies);
+void command_pool_copies(struct node *n, u32 copies, bool all);
 void command_create_on(struct node *n, u32 name, u32 copies, const char *on);
 void command_attach(struct node *n, struct volume *v);
 void command_detach(struct node *n, struct volume *v);

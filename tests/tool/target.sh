@@ -21,6 +21,9 @@ sends "down 905" down tank/late --force
 refused "delete takes no short name" 1 "'db' is a volume, not a pool" tool delete db --yes
 refused "copies of a plain volume" 1 "for a volume in a pool" tool set plain copies=3
 refused "copies beside another setting" 2 "no other setting" tool set db shared=no copies=3
+refused "no copies for a pool" 2 "1 to 15" tool set tank copies=0
+refused "all copies of one volume" 2 "only with the copies of a pool" tool set tank/db copies=3 --all
+refused "all with another setting" 2 "only with the copies of a pool" tool set tank encrypt=on --all
 refused "no copies" 2 "1 to 15" tool set db copies=0
 refused "too many copies, of a volume that is not up" 2 "1 to 15" tool set tank/far copies=16
 refused "a move without a target" 2 "both machines" tool balance tank/far --from 1

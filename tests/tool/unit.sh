@@ -155,6 +155,8 @@ status, catalog = (json.load(open(f"{sys.argv[1]}/{name}")) for name in ("status
 assert catalog["replace_after"] is None and catalog["machines"][2]["away"], catalog
 assert [(v["state"], v["good_copies"], v["attached"]) for v in catalog["volumes"]] == \
     [("degraded", 2, [2]), ("deleted", 0, [])], catalog
+assert catalog["default_copies"] == 3 and [r["copies"] for r in catalog["room"]] == [1, 2, 3], catalog
+assert [v["has_majority"] for v in catalog["volumes"]] == [True, False], catalog
 status["volumes"][0]["catalog"] = catalog
 json.dump(status, open(f"{sys.argv[1]}/pool.json", "w"))
 PY

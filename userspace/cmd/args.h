@@ -76,6 +76,7 @@ enum opt_id {
 	OPT_ON,
 	OPT_TO,
 	OPT_DETACH,
+	OPT_ALL,
 	OPT_MAX
 };
 

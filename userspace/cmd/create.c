@@ -370,7 +370,8 @@ static int parse_pooled(const struct args *a, struct pool_volume *v)
 	};
 	if (v->log_bytes > LOG_MAX)
 		return fail(EXIT_USAGE, "the log of a volume in a pool has 4 GiB at most");
-	return check_pooled_options(a) ?: parse_copies(a, &v->copies) ?:
+	return check_pooled_options(a) ?:
+	       (a->opt[OPT_COPIES] ? parse_copies(a, &v->copies) : EXIT_OK) ?:
 	       (a->opt[OPT_FROM] ? EXIT_OK : pooled_check_size(v->size)) ?:
 	       layout_check_ring(v->log_bytes);
 }
@@ -396,7 +397,7 @@ static int add_named(struct pool *p, const char *name, u32 copies, struct placem
 		if (where->named[i] == machine)
 			return fail(EXIT_USAGE, "--on names %s twice, but a machine takes only one copy", name);
 	if (where->nr_named == copies)
-		return fail(EXIT_USAGE, "--on names more machines than the volume has copies; give --copies too");
+		return fail(EXIT_USAGE, TOO_MANY_NAMED);
 	where->named[where->nr_named++] = machine;
 	return EXIT_OK;
 }
@@ -435,7 +436,8 @@ int create_describe_pooled(struct target *t, const struct args *a, struct pool_v
 	if (!strcmp(t->name, t->pool_name))
 		return fail(EXIT_USAGE, "a volume cannot have the name of its pool; choose another one");
 	snprintf(v->name, sizeof(v->name), "%s", t->name);
-	return pool_check_member(t->pool) ?: parse_on(t->pool, a, v->copies, where);
+	return pool_check_member(t->pool) ?:
+	       parse_on(t->pool, a, v->copies ?: POOL_MACHINES, where);
 }
 
 static int create_pooled(struct target *t, const struct args *a)
@@ -465,7 +467,8 @@ static const struct opt create_opts[] = {
 	{ OPT_FROM, "from", "POOL/NAME@SNAP", "in a pool: begin with the data of this snapshot", FOR_CLONE },
 	{ OPT_SHARDS, "shards", "N", "with --vg: number of shards, 1 to 64; it cannot be changed", FOR_SHARDS },
 	{ OPT_COPIES, "copies", "N",
-	  "copies of each shard, or of a volume in a pool: 1 to 15; 3 by default", FOR_SHARDS | FOR_POOLED | FOR_CLONE },
+	  "copies of each shard, or of a volume in a pool: 1 to 15; 3 or the pool's setting by default",
+	  FOR_SHARDS | FOR_POOLED | FOR_CLONE },
 	{ OPT_ON, "on", "NODE,...|any",
 	  "in a pool: these machines get a copy; with 'any', this one is not preferred", FOR_POOLED | FOR_CLONE },
 	{ OPT_LOG_SIZE, "log-size", "SIZE",

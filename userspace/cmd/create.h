@@ -6,7 +6,10 @@
 #include "../pool/plan/orders.h"
 #include "args.h"
 
-/* Open the pool of @t, and describe the new volume that @a asks for.  Return an exit code. */
+/*
+ * Open the pool of @t, and describe the new volume that @a asks for.  It has 0 copies if @a names
+ * no number.  Return an exit code.
+ */
 int create_describe_pooled(struct target *t, const struct args *a, struct pool_volume *v,
 			   struct placement *where);
 

@@ -71,7 +71,7 @@ static int refuse_other(struct target *t, const struct args *a)
 }
 
 static const struct opt restore_opts[] = {
-	{ OPT_COPIES, "copies", "N", "copies of the volume: 1 to 15; 3 by default", FOR_ALL },
+	{ OPT_COPIES, "copies", "N", "copies of the volume: 1 to 15; 3 or the pool's setting by default", FOR_ALL },
 	{ OPT_ON, "on", "NODE,...|any", "these machines get a copy; with 'any', this one is not preferred", FOR_ALL },
 	{ OPT_BLOCK_SIZE, "block-size", "512|4096", "that of the backup by default; its filesystem may need that", FOR_ALL },
 	{ OPT_LOG_SIZE, "log-size", "SIZE", "size of the log; 64 MiB by default", FOR_ALL },

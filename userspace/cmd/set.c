@@ -81,8 +81,8 @@ static int put_setting(struct nl_settings *s, const char *setting)
 		return fail(EXIT_USAGE, "unknown setting '%s'; the settings are io-timeout=TIME, "
 			    "read-mode=lease or read-mode=quorum, election=raft or election=paxos, "
 			    "shared=yes or shared=no, encrypt=on or encrypt=off, cache=writethrough or "
-			    "cache=writeback, rate-min=SIZE, rate-max=SIZE, and for a pool replace-after=TIME "
-			    "and for its volumes copies=N", setting);
+			    "cache=writeback, rate-min=SIZE, rate-max=SIZE, and for a pool replace-after=TIME, "
+			    "and for it or its volumes copies=N", setting);
 	s->has_read_mode = true;
 	s->quorum_reads = !strcmp(setting, "read-mode=quorum");
 	return EXIT_OK;
@@ -127,8 +127,13 @@ static int set_copies(struct target *t, const struct args *a)
 	copies = args_count("copies", a->pos[1] + 7, POOL_MACHINES);
 	if (!copies)
 		return EXIT_USAGE;
+	if (t->kind == TARGET_POOL)
+		return target_open_pool(t) ?: pool_check_member(t->pool) ?:
+		       pool_set_copies(t->pool, copies, a->opt[OPT_ALL], a->opt[OPT_FORCE],
+				       confirm);
 	if (t->kind != TARGET_POOLED)
-		return fail(REFUSED(UNSUPPORTED), "copies is for a volume in a pool; name one as POOL/NAME");
+		return fail(REFUSED(UNSUPPORTED), "copies is for a volume in a pool, or for a pool that is up "
+			    "here; name one as POOL/NAME or POOL");
 	return target_open_pool(t) ?: pool_check_member(t->pool) ?:
 	       pool_find_volume(t->pool, t->name, &v) ?:
 	       pooled_set_copies(t->pool, &v, copies, a->opt[OPT_FORCE], confirm);
@@ -167,6 +172,9 @@ static int run_set(struct target *t, const struct args *a)
 	u64 replace_after = 0;
 	int ret = EXIT_OK;
 
+	if (a->opt[OPT_ALL] && (!sets_copies(a) || t->kind == TARGET_POOLED))
+		return fail(EXIT_USAGE, "--all goes only with the copies of a pool, as in 'raftblk set tank "
+			    "copies=3 --all'");
 	if (sets_copies(a))
 		return set_copies(t, a);
 	/* Check the settings before talking to the module. */
@@ -221,6 +229,7 @@ static int run_set(struct target *t, const struct args *a)
 }
 
 static const struct opt set_opts[] = {
+	{ OPT_ALL, "all", NULL, "with the copies of a pool: change the volumes that it has, too", FOR_ALL },
 	{ OPT_YES, "yes", NULL, "with fewer copies: do not ask for confirmation", FOR_ALL },
 	{ OPT_FORCE, "force", NULL, "with fewer copies: give up blocks that only an old copy may have", FOR_ALL },
 	OPT_END
@@ -234,6 +243,9 @@ const struct verb set_verb = {
 	"For a pool:\n"
 	"replace-after=TIME     a copy that has not worked for this long is rebuilt on another\n"
 	"                       machine; 30min by default. 'never' switches that off\n"
+	"copies=N               a new volume gets so many copies, unless its user names a\n"
+	"                       number; 3 by default. With --all, each volume that exists\n"
+	"                       gets this number too, one after the other\n"
 	"\n"
 	"For a volume in a pool:\n"
 	"copies=N               1 to 15. The volume stays in use, and the command waits until\n"

@@ -26,7 +26,19 @@ static const char *state_of(const struct pool_snapshot *snap)
 	return snap->state != SNAPSHOT_GOOD ? "new" : snapshot_count(snap, TAKE_HAS) ? "ok" : "lost";
 }
 
-static void add_json(struct json_object *list, const struct pool_snapshot *snap)
+/* Would the volume have a majority right after a rollback? */
+static bool has_majority(const struct pool *p, const struct pool_snapshot *snap)
+{
+	const struct pool_volume *v = catalog_named(p->catalog, snap->volume);
+	u32 holders = 0;
+
+	snapshot_for_each_taker(t, snap)
+		holders += t->take == TAKE_HAS && sight_hears(p->sight, t->machine);
+	return v && snap->state == SNAPSHOT_GOOD && 2 * holders > v->copies;
+}
+
+static void add_json(struct json_object *list, const struct pool *p,
+		     const struct pool_snapshot *snap)
 {
 	struct json_object *j = j_append(list), *machines;
 
@@ -36,6 +48,7 @@ static void add_json(struct json_object *list, const struct pool_snapshot *snap)
 	j_set_str(j, "state", state_of(snap));
 	j_set_u64(j, "time", snap->time / 1000000000);
 	j_set_u64(j, "size", snap->size);
+	j_set_bool(j, "has_majority", has_majority(p, snap));
 	machines = j_array(j, "machines");
 	snapshot_for_each_taker(t, snap)
 		if (t->take == TAKE_HAS)
@@ -80,7 +93,7 @@ static void print_list(const struct pool *p, const struct pool_snapshot **snap, 
 	if (json) {
 		list = json_object_new_array();
 		for (u32 i = 0; i < nr; i++)
-			add_json(list, snap[i]);
+			add_json(list, p, snap[i]);
 		j_print(list);
 	} else if (nr) {
 		table = TABLE("SNAPSHOT", "TAKEN", "SIZE", "ON");

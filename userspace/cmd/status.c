@@ -84,7 +84,8 @@ static void show_settings(struct nl_volume *vol)
 	u64 after = r ? catalog_replace_after(r->pool.catalog) : 0;
 
 	if (vol->is_pool)
-		status_show_pool_settings(vol, r && !r->facts.unread ? &after : NULL);
+		status_show_pool_settings(vol, r && !r->facts.unread ? &after : NULL,
+					  r ? catalog_default_copies(r->pool.catalog) : 0);
 	else
 		status_show_settings(vol);
 	report_free(r);

@@ -555,7 +555,7 @@ void status_show_settings(struct nl_volume *vol)
 		     "members that catch up may never read more than this per second here (default: none)");
 }
 
-void status_show_pool_settings(struct nl_volume *root, const u64 *replace_after)
+void status_show_pool_settings(struct nl_volume *root, const u64 *replace_after, u32 copies)
 {
 	char value[32] = "never";
 
@@ -565,5 +565,8 @@ void status_show_pool_settings(struct nl_volume *root, const u64 *replace_after)
 	show_setting("replace-after", replace_after ? value : "?", !replace_after ?
 		     "only root can read this, and only while a majority of the machines answers" :
 		     "a copy that has not worked for this long is replaced (default: 30m), or never");
+	snprintf(value, sizeof(value), "%u", copies);
+	show_setting("copies", replace_after ? value : "?",
+		     "a new volume gets this many, unless its user names a number (default: 3)");
 	show_encrypt(root);
 }

@@ -8,8 +8,8 @@
 /* Show the settings of a volume, in the form that 'raftblk set' takes. */
 void status_show_settings(struct nl_volume *vol);
 
-/* The same for a pool.  @replace_after: in ms, all ones for never; NULL if it is not known */
-void status_show_pool_settings(struct nl_volume *root, const u64 *replace_after);
+/* The same for a pool.  @replace_after: in ms, all ones for never; NULL if neither is known */
+void status_show_pool_settings(struct nl_volume *root, const u64 *replace_after, u32 copies);
 
 /* Show the pool whose root this is, and return its state. */
 typedef enum raftblk_grade status_pool_fn(struct nl_volume *root);

@@ -10,6 +10,7 @@
 
 #include "../../../kernel/core/base/crc.h"
 #include "../../../userspace/pool/catalog/blocks.h"
+#include "../../../userspace/pool/plan/orders.h"
 #include "unit.h"
 
 #define ROOT_BYTES	(PROFILES_AT + sizeof(struct profile_table))
@@ -252,6 +253,25 @@ static void test_growth(void)
 	check(damaged_on(&good) == 2, "a later record with a flipped bit is damaged, and so is an unknown state");
 }
 
+static void test_default_copies(void)
+{
+	const u32 copies = 32 + sizeof(u64), last = RECORD_BYTES - 1;
+
+	begin(1, true);
+	check(catalog_default_copies(&c) == 3 && !catalog_chosen_copies(&c), "3 copies by default");
+	check(!order_default_copies(&c, 2) && !replicate(blocks_write) && !damaged_on(&good) &&
+	      catalog_default_copies(&c) == 2 && record_on(&good, 1)[copies] == 2 &&
+	      catalog_replace_after(&c) == REPLACE_AFTER_DEFAULT,
+	      "another default is stored behind replace-after, which stays as it was");
+	set_byte(1, last, 7);
+	check(!damaged_on(&good) && !order_replace_after(&c, 1) && !replicate(blocks_write) &&
+	      !damaged_on(&good) && catalog_chosen_copies(&c) == 2 && !order_default_copies(&c, 1) &&
+	      !replicate(blocks_write) && !damaged_on(&good) && catalog_replace_after(&c) == 1 &&
+	      record_on(&good, 1)[last] == 7, "each setting keeps the other, and a later one");
+	set_byte(1, copies, POOL_MACHINES + 1);
+	check(damaged_on(&good) == 1, "more copies than a pool can have are damage");
+}
+
 static struct machine_profile *profile(u32 id)
 {
 	return &catalog_machine(&c, id)->profile;
@@ -375,6 +395,7 @@ void test_catalog(void)
 	test_stale();
 	test_no_false_alarm();
 	test_growth();
+	test_default_copies();
 	test_former_id();
 	test_profiles();
 	test_stored_bytes();

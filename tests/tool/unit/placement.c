@@ -6,6 +6,7 @@
 #include "../../../userspace/pool/plan/memory.h"
 #include "../../../userspace/pool/plan/move.h"
 #include "../../../userspace/pool/plan/orders.h"
+#include "../../../userspace/pool/plan/room.h"
 #include "../../../userspace/pool/plan/spread.h"
 #include "../../../userspace/pool/rescue/rescue.h"
 #include "unit.h"
@@ -291,8 +292,33 @@ static void test_lost_blocks(void)
 	check(machine_unfit_for(&s, &c, 4, &before), "a machine whose disk fails gets no copy");
 }
 
+static bool has_room(u32 copies, u64 size, u64 free, u64 used)
+{
+	struct pool_room room = room_of_pool(&c, &s, copies);
+
+	return room.size == size * GIB && room.free == free * GIB && room.used == used * GIB;
+}
+
+static void test_capacity(void)
+{
+	const struct thin_space spaces[] = {
+		{ 1000 * GIB, .data = 3 }, { 100 * GIB, .data = 30 }, { 100 * GIB, .data = 30 },
+		{ 100 * GIB, .data = 90 },
+	};
+
+	begin(4);
+	for (u32 i = 0; i < ARRAY_SIZE(spaces); i++)
+		catalog_machine(&c, i + 1)->space = spaces[i];
+	check(has_room(1, 1300, 870, 180), "with one copy, all room of the pool counts");
+	check(has_room(3, 150, 50, 60), "with three, only what the smaller machines can match");
+	check(has_room(5, 0, 0, 36), "with more copies than machines, nothing fits");
+	order_drain(&c, 2, true);
+	check(has_room(2, 300, 50, 90), "a drained machine has no free room");
+}
+
 void test_placement(void)
 {
+	test_capacity();
 	test_stops_again();
 	test_lost_blocks();
 	test_create();

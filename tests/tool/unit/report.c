@@ -217,6 +217,14 @@ static void test_away(void)
 	     "'raftblk member remove tank n4'");
 }
 
+static void test_default_copies(void)
+{
+	begin(3);
+	says("no default is set", "tank OK: ", "!new volumes");
+	order_default_copies(r->pool.catalog, 2);
+	says("a default is set", "tank OK: ", "new volumes get 2 copies");
+}
+
 static void test_moving(void)
 {
 	struct place *next;
@@ -499,6 +507,7 @@ void test_report(void)
 	test_here();
 	test_dead_device();
 	test_service();
+	test_default_copies();
 	test_unread();
 	report_free(r);
 	r = NULL;

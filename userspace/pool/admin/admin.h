@@ -72,11 +72,18 @@ void pooled_warn_of_size(const struct pool *p, const u8 *uuid);
 /* Explain why no volume can be made from the snapshot @uuid. */
 int snapshot_refuse_clone(const struct pool *p, const u8 *uuid);
 
-/* volume_create.c.  @v is as for order_create() or, without a size, order_clone(), but no UUID. */
+/*
+ * volume_create.c.  @v is as for order_create() or, without a size, order_clone(), but no UUID.
+ * With 0 copies, it gets the pool's default.
+ */
 int pooled_create(struct pool *p, const struct pool_volume *v, const struct placement *where,
 		  bool wait);
 /* The same, but silent after a success.  Then @v is the new record. */
 int pooled_make(struct pool *p, struct pool_volume *v, const struct placement *where, bool wait);
+/* Give @v that default now, from the catalog as it was last read. */
+#define TOO_MANY_NAMED	"--on names more machines than the volume has copies; give --copies too"
+int pooled_settle_copies(const struct pool *p, struct pool_volume *v,
+			 const struct placement *where);
 /* Give a blank @v the places that it would get now, or refuse.  This changes no record. */
 int pooled_plan(const struct pool *p, struct pool_volume *v, const struct placement *where);
 /* Follow the new record in @v until its first copies vote, or until that is not to be expected. */
@@ -107,6 +114,13 @@ int pooled_move(struct pool *p, const struct pool_volume *v, u32 from, u32 to, b
 /* Let the copies go that only stay for such blocks. */
 int pooled_give_up_blocks(struct pool *p, const struct pool_volume *v, bool dry_run);
 int pool_balance(struct pool *p, bool dry_run);
+/* Refuse because the root lacks the feature "catalog". */
+int pool_refuse_old_release(const struct pool *p);
+
+/* copies.c.  Set the default for new volumes.  @all: change the other volumes too, as above */
+int pool_set_copies(struct pool *p, u32 copies, bool all, bool force, confirm_fn *confirm);
+/* Say which losses the pool and its volumes survive, by the catalog as it was last read. */
+void pool_tell_survival(const struct pool *p);
 
 /*
  * volume_delete.c.  Check, then let the user confirm, then delete.  @detach: other machines may

@@ -21,9 +21,11 @@ int pool_welcome(struct nl *nl, const char *name)
 	struct pool p;
 	int ret = pool_open(&p, nl, name) ?: pool_report(&p);
 
-	if (!ret)
+	if (!ret) {
 		printf("pool '%s' is up: this machine is node %u, with %s for copies\n", name, p.self,
 		       SIZE_TEXT(p.sight->space.bytes));
+		pool_tell_survival(&p);
+	}
 	pool_close(&p);
 	if (!systemd_start_tend(name))
 		fprintf(stderr, "systemd does not run here, so keep 'raftblk tend %s' running yourself.\n",

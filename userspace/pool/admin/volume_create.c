@@ -28,7 +28,8 @@ static int refuse_few(const struct pool *p, const struct pool_volume *v)
 
 	if (nr < v->copies)
 		return fail(REFUSED(NO_ROOM), "%s/%s needs %u machines for its copies, but the pool has %u; let more "
-			    "machines join, or give --copies %u", p->name, v->name, v->copies, nr, nr);
+			    "machines join, or give --copies %u. 'raftblk set %s copies=%u' makes that the default",
+			    p->name, v->name, v->copies, nr, nr, p->name, nr);
 	fail(REFUSED(NO_ROOM), "%s/%s needs %u machines for its copies, but too few can take one:", p->name, v->name,
 	     v->copies);
 	pool_tell_unfit(p, v);
@@ -43,13 +44,21 @@ static int refuse_named(const struct pool *p, const struct creation *c)
 	return EXIT_ERROR;
 }
 
+int pooled_settle_copies(const struct pool *p, struct pool_volume *v, const struct placement *where)
+{
+	v->copies = v->copies ?: catalog_default_copies(p->catalog);
+	return where->nr_named > v->copies ? fail(EXIT_USAGE, TOO_MANY_NAMED) : EXIT_OK;
+}
+
 /* A clone has no size yet. */
 static int enter_volume(struct pool *p, void *arg)
 {
 	struct creation *c = arg;
 	struct pool_volume *v = &c->v;
-	int err;
+	int err = pooled_settle_copies(p, v, c->where);
 
+	if (err)
+		return err;
 	/* An earlier try may have been stored, deleted and freed.  Its UUID must not come back. */
 	if (!catalog_volume(p->catalog, v->uuid))
 		random_uuid(v->uuid);
@@ -225,12 +234,16 @@ int pooled_plan(const struct pool *p, struct pool_volume *v, const struct placem
 /* Each attempt is a volume of its own, so that no volume ever has a second founder. */
 int pooled_make(struct pool *p, struct pool_volume *v, const struct placement *where, bool wait)
 {
+	/* The catalog was read for a clone's snapshot.  For a blank volume, the change reads it. */
+	if (!v->size && pooled_settle_copies(p, v, where))
+		return EXIT_USAGE;
 	if (!v->size && p->sight->nr_machines < v->copies)
 		return refuse_few(p, v);
 	for (u32 attempt = 1;; attempt++) {
 		struct creation c = { v, where, *v };
 		int ret = store_change(p, enter_volume, &c);
 
+		v->copies = c.v.copies;
 		if (!ret && wait)
 			ret = await_or_give_up(p, &c.v);
 		if (ret)

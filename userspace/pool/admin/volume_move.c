@@ -42,7 +42,7 @@ struct job {
 
 /* ---- refusals ---- */
 
-static int refuse_old_release(const struct pool *p)
+int pool_refuse_old_release(const struct pool *p)
 {
 	return fail(REFUSED(NOT_UPGRADED), "%s: this needs release 0.4 on all machines with disks; install that, "
 		    "and then run 'raftblk upgrade %s'", p->name, p->name);
@@ -71,7 +71,7 @@ static int refuse(const struct pool *p, const struct pool_volume *v, struct obst
 	case OBSTACLE_NONE:
 		return EXIT_OK;
 	case OBSTACLE_OLD_RELEASE:
-		return refuse_old_release(p);
+		return pool_refuse_old_release(p);
 	case OBSTACLE_CHANGING:
 		return fail(REFUSED(IN_PROGRESS), "%s/%s is still getting or losing a copy; 'raftblk status %s' "
 			    "shows what it waits for", pool, name, pool);
@@ -501,7 +501,7 @@ static int run_plan(struct pool *p, const struct spread_plan *plan, bool dry_run
 int pool_balance(struct pool *p, bool dry_run)
 {
 	struct spread_plan *plan;
-	int ret = p->sight->upgraded ? store_read(p) : refuse_old_release(p);
+	int ret = p->sight->upgraded ? store_read(p) : pool_refuse_old_release(p);
 
 	if (!ret && !dry_run)
 		ret = await_earlier_moves(p);

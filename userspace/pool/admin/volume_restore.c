@@ -232,9 +232,13 @@ static int run(struct restoration *r)
 int pooled_restore(struct pool *p, const struct restore *from, const struct pool_volume *v,
 		   const struct placement *where, bool force)
 {
-	struct restoration r = { p, from, v, where, force, .staging = *v, .snap.name = "complete" };
-	int ret;
+	struct pool_volume wanted = *v;
+	struct restoration r = { p, from, &wanted, where, force, .snap.name = "complete" };
+	int ret = store_read(p) ?: pooled_settle_copies(p, &wanted, where);
 
+	if (ret)
+		return ret;
+	r.staging = wanted;
 	name_staging(r.staging.name, v->name);
 	/* Reading the files may take hours, so check the pool before and after. */
 	ret = check_pool(&r) ?: restore_check(from) ?: check_pool(&r);

@@ -47,6 +47,18 @@ u64 catalog_replace_after(const struct catalog *c)
 	return REPLACE_AFTER_DEFAULT;
 }
 
+u32 catalog_chosen_copies(const struct catalog *c)
+{
+	catalog_for_each(r, c, RECORD_SETTINGS)
+		return r->default_copies;
+	return 0;
+}
+
+u32 catalog_default_copies(const struct catalog *c)
+{
+	return catalog_chosen_copies(c) ?: POOL_COPIES_DEFAULT;
+}
+
 struct pool_machine *catalog_machine(const struct catalog *c, u32 id)
 {
 	catalog_for_each(r, c, RECORD_MACHINE)

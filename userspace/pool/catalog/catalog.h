@@ -23,6 +23,7 @@
 
 #define REPLACE_AFTER_DEFAULT	(30 * 60 * 1000ULL)
 #define REPLACE_NEVER		(~0ULL)
+#define POOL_COPIES_DEFAULT	3
 
 /* The numbers of all enums in this file are stored. */
 enum record_kind {
@@ -290,13 +291,17 @@ struct pool_snapshot {
 
 /**
  * struct record - the unit that is changed at once
+ * @default_copies: of the settings; 0: nobody has chosen a number
  * @has_tail: the bytes of @stored behind the known fields are its own, and are written with it
  * @stored: its bytes as they were read
  */
 struct record {
 	enum record_kind kind;
 	union {
-		u64 replace_after_ms;
+		struct {
+			u64 replace_after_ms;
+			u8 default_copies;
+		};
 		struct pool_machine machine;
 		struct pool_volume volume;
 		struct pool_snapshot snapshot;
@@ -351,6 +356,11 @@ void catalog_settle(struct catalog *c);
 struct record *catalog_add(struct catalog *c, enum record_kind kind);
 u32 catalog_count(const struct catalog *c, enum record_kind kind);
 u64 catalog_replace_after(const struct catalog *c);
+
+/* The copies of a new volume whose user names no number.  The second is 0 until that is set. */
+u32 catalog_default_copies(const struct catalog *c);
+u32 catalog_chosen_copies(const struct catalog *c);
+
 struct pool_machine *catalog_machine(const struct catalog *c, u32 id);
 bool catalog_is_drained(const struct catalog *c, u32 machine);
 struct pool_volume *catalog_volume(const struct catalog *c, const u8 *uuid);

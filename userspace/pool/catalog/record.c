@@ -266,11 +266,18 @@ static void code_snapshot(struct codec *c, struct pool_snapshot *s)
 	code_takers(c, s);
 }
 
+/* The number of copies is in what is the tail for 0.4. */
+static void code_settings(struct codec *c, struct record *r)
+{
+	code_le64(c, &r->replace_after_ms);
+	code_u8(c, &r->default_copies, POOL_MACHINES);
+}
+
 /* Afterwards, @c is at the tail. */
 static void code_body(struct codec *c, struct record *r)
 {
 	if (r->kind == RECORD_SETTINGS)
-		code_le64(c, &r->replace_after_ms);
+		code_settings(c, r);
 	else if (r->kind == RECORD_MACHINE)
 		code_machine(c, &r->machine);
 	else if (r->kind == RECORD_VOLUME)

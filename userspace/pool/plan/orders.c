@@ -336,16 +336,36 @@ int order_drain(struct catalog *c, u32 machine, bool drained)
 	return 0;
 }
 
-int order_replace_after(struct catalog *c, u64 ms)
+/* Return the record of the settings.  Add it if it is missing, or return NULL without room. */
+static struct record *settings_of(struct catalog *c)
 {
-	struct record *settings = NULL;
+	struct record *settings;
 
 	catalog_for_each(r, c, RECORD_SETTINGS)
-		settings = settings ?: r;
-	settings = settings ?: catalog_add(c, RECORD_SETTINGS);
+		return r;
+	settings = catalog_add(c, RECORD_SETTINGS);
+	if (settings)
+		settings->replace_after_ms = REPLACE_AFTER_DEFAULT;
+	return settings;
+}
+
+int order_replace_after(struct catalog *c, u64 ms)
+{
+	struct record *settings = settings_of(c);
+
 	if (!settings)
 		return -ENOSPC;
 	settings->replace_after_ms = ms;
+	return 0;
+}
+
+int order_default_copies(struct catalog *c, u32 copies)
+{
+	struct record *settings = settings_of(c);
+
+	if (!settings)
+		return -ENOSPC;
+	settings->default_copies = copies;
 	return 0;
 }
 

@@ -107,6 +107,8 @@ int order_give_up(struct catalog *c, const u8 *uuid);
 /* -ENOSPC: the catalog is full */
 int order_drain(struct catalog *c, u32 machine, bool drained);
 int order_replace_after(struct catalog *c, u64 ms);
+/* The same.  @copies: POOL_MACHINES at most, and 0 unless the root has the feature "catalog" */
+int order_default_copies(struct catalog *c, u32 copies);
 
 /*
  * Return a volume for whose sake @machine must stay in the pool, or NULL.  One that answers has to

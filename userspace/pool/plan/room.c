@@ -53,3 +53,46 @@ bool room_for_rebuild(const struct catalog *c, const struct pool_volume *v, u32 
 	return !m || !m->space.bytes ||
 	       room_fits(&m->space, room_of_rebuild(c, v, machine) + pending, ROOM_REBUILD);
 }
+
+/*
+ * How much data fits into the @nr rooms?  A machine has one copy of a block at most.  So without
+ * the largest room, the others still have to hold all copies but one, and so on.
+ * This changes @room.
+ */
+static u64 capacity(u64 *room, u32 nr, u32 copies)
+{
+	u64 fits = ~0ULL;
+
+	for (; copies; copies--) {
+		u64 sum = 0, *largest = room;
+
+		for (u64 *one = room; one < room + nr; one++) {
+			sum += *one;
+			largest = *one > *largest ? one : largest;
+		}
+		fits = min(fits, sum / copies);
+		*largest = 0;
+	}
+	return fits;
+}
+
+struct pool_room room_of_pool(const struct catalog *c, const struct sight *s, u32 copies)
+{
+	u64 size[ARRAY_SIZE(s->machine)] = { 0 }, open[ARRAY_SIZE(s->machine)] = { 0 }, used = 0;
+
+	for (u32 i = 0; i < s->nr_machines; i++) {
+		const struct pool_machine *m = catalog_machine(c, s->machine[i].id);
+
+		if (!m)
+			continue;
+		size[i] = m->space.bytes;
+		used += size[i] * m->space.data / 100;
+		if (!m->drained && m->space.data < POOL_FULL_PERCENT)
+			open[i] = size[i] * (POOL_FULL_PERCENT - m->space.data) / 100;
+	}
+	return (struct pool_room){
+		.size = capacity(size, s->nr_machines, copies),
+		.free = capacity(open, s->nr_machines, copies),
+		.used = used / copies,
+	};
+}

@@ -5,7 +5,7 @@
 
 #include "../../../kernel/core/format/places.h"
 #include "../../disk/layout.h"
-#include "../catalog/catalog.h"
+#include "sight.h"
 
 #define REBUILD_PERCENT	90	/* a copy that is rebuilt has to end below this */
 #define RESTART_PERCENT	99	/* a copy that stopped in a fuller thin pool would stop again */
@@ -28,6 +28,19 @@ u64 room_of_rebuild(const struct catalog *c, const struct pool_volume *v, u32 ma
 /* May @machine begin that copy, if its other new copies still take @pending bytes? */
 bool room_for_rebuild(const struct catalog *c, const struct pool_volume *v, u32 machine,
 		      u64 pending);
+
+/**
+ * struct pool_room - all thin pools together, in bytes of a volume's data
+ * @free: what fits before the machines stop taking new copies
+ */
+struct pool_room {
+	u64 size;
+	u64 free;
+	u64 used;
+};
+
+/* The room if each volume has so many @copies */
+struct pool_room room_of_pool(const struct catalog *c, const struct sight *s, u32 copies);
 
 /* From this percentage of the data, or of the @metadata, LVM on @m makes no thin volume. */
 static inline u32 room_lvm_limit(const struct pool_machine *m, bool metadata)

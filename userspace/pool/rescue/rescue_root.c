@@ -177,8 +177,10 @@ static int enter_setting(struct pool *p, void *arg)
 {
 	const struct estate *e = arg;
 
-	if (catalog_count(&e->catalog, RECORD_SETTINGS))
+	if (catalog_count(&e->catalog, RECORD_SETTINGS)) {
 		order_replace_after(p->catalog, catalog_replace_after(&e->catalog));
+		order_default_copies(p->catalog, catalog_chosen_copies(&e->catalog));
+	}
 	return EXIT_OK;
 }
 

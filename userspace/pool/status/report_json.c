@@ -2,6 +2,7 @@
 /* A report as JSON.  dist/status.schema.json explains the fields. */
 #include "../../lib/json.h"
 #include "../../lib/random.h"
+#include "../plan/room.h"
 #include "report_internal.h"
 
 static void fill_machine(struct json_object *j, const struct report *r,
@@ -49,12 +50,28 @@ static void fill_volume(struct json_object *j, const struct report *r, const str
 	j_set_u64(j, "used", v->used);
 	j_set_u64(j, "copies", v->copies);
 	j_set_u64(j, "good_copies", f.good);
+	j_set_bool(j, "has_majority", 2 * f.good > v->copies);
 	fill_places(j_array(j, "places"), r, v);
 	attached = j_array(j, "attached");
 	for (u32 i = 0; i < v->nr_users; i++)
 		json_object_array_add(attached, json_object_new_uint64(v->user[i]));
 	j_set_str(j, "why", note.why);
 	j_set_str(j, "next", note.next);
+}
+
+static void fill_room(struct json_object *list, const struct pool *p)
+{
+	u32 most = max(p->sight->nr_machines, catalog_default_copies(p->catalog));
+
+	for (u32 copies = 1; copies <= most; copies++) {
+		struct pool_room room = room_of_pool(p->catalog, p->sight, copies);
+		struct json_object *j = j_append(list);
+
+		j_set_u64(j, "copies", copies);
+		j_set_u64(j, "size", room.size);
+		j_set_u64(j, "free", room.free);
+		j_set_u64(j, "used", room.used);
+	}
 }
 
 struct json_object *report_json(const struct report *r)
@@ -66,6 +83,8 @@ struct json_object *report_json(const struct report *r)
 
 	json_object_object_add(j, "replace_after",
 			       after == REPLACE_NEVER ? NULL : json_object_new_uint64(after));
+	j_set_u64(j, "default_copies", catalog_default_copies(c));
+	fill_room(j_array(j, "room"), &r->pool);
 	j_set_u64(j, "damaged", catalog_count(c, RECORD_DAMAGED));
 	list = j_array(j, "strays");
 	for (const struct lv *lv = t->lv; lv < t->lv + t->nr; lv++)

@@ -110,6 +110,14 @@ static void show_volumes(const struct report *r)
 	table_print(&t);
 }
 
+static void show_default(const struct report *r)
+{
+	u32 copies = catalog_chosen_copies(r->pool.catalog);
+
+	if (copies && !r->facts.unread)
+		printf("  new volumes get %u cop%s\n", copies, copies == 1 ? "y" : "ies");
+}
+
 /* What this machine has up, if the catalog cannot say more. */
 static void show_up(const struct report *r)
 {
@@ -162,6 +170,7 @@ void report_print(const struct report *r)
 		show_up(r);
 	else
 		show_volumes(r);
+	show_default(r);
 	show_notes(r);
 }
 
