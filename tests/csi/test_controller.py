@@ -34,6 +34,20 @@ class Volumes(Case):
         self.assertEqual(self.machine.state['volumes'][made['volume_id']]['copies'], 3)
         self.assertEqual(blkid(self.machine.file_of(made['volume_id'])), 'ext4')
 
+    def test_a_claim_follows_the_pool_unless_its_class_names_a_number(self) -> None:
+        with self.machine.changed() as state:
+            state['default_copies'] = 2
+        blank = self.volume('blank')
+        made = blank, self.volume('clone', source=blank), self.volume('named', copies='3')
+        self.assertEqual([self.machine.state['volumes'][one]['copies'] for one in made], [2, 2, 3])
+
+    def test_a_repeated_call_matches_after_the_default_has_changed(self) -> None:
+        first = self.csi.create('claim')
+        with self.machine.changed() as state:
+            state['default_copies'] = 1
+        self.assertEqual(self.csi.create('claim'), first)
+        self.assertEqual([one['copies'] for one in self.machine.state['volumes'].values()], [3])
+
     def test_a_raw_volume_stays_blank_and_is_shared_for_many(self):
         one, many = self.volume('one', 5000000, RAW), self.volume('many', 1, SHARED)
         self.assertEqual(self.machine.bytes_of(one), bytes(5001216))
@@ -79,6 +93,7 @@ class Volumes(Case):
                 ('lacks its type', {'capability': {'block': {}}}),
                 ('ext4 or xfs', {'capability': mounted('-V')}),
                 ("'replicas'; there are pool, copies", {'replicas': '3'}),
+                ('from 1 to 15', {'copies': ''}),
                 ('from 1 to 15', {'copies': '0'}), ('from 1 to 15', {'copies': '3 --force'}),
                 ('writethrough or', {'cache': 'none'}), ('not the name', {'pool': '--json'}),
                 ('does not go with', {'capability': SHARED, 'cache': 'writeback'}),

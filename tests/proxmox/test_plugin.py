@@ -70,6 +70,43 @@ class Plugin(FakeState, unittest.TestCase):
         self.pve.config['raftblk-copies'] = 5
         self.assertEqual(self.pve.status(scalar=False)[:2], [0, 0])
 
+    def test_the_pool_reports_its_room(self) -> None:
+        with self.changed() as state:
+            state['later'] = {'default_copies': 2, 'room': [
+                {'copies': n, 'size': 600 // n, 'free': 60 // n, 'used': 6 // n}
+                for n in (1, 2, 3)]}
+        self.assertEqual(self.pve.status(scalar=False), [300, 30, 3, 1])
+        self.pve.config['raftblk-copies'] = 3
+        self.assertEqual(self.pve.status(scalar=False), [200, 20, 2, 1])
+        self.pve.config['raftblk-copies'] = 4
+        self.assertEqual(self.pve.status(scalar=False), [0, 0, 0, 1])
+
+    def test_new_disks_follow_the_pool_unless_the_storage_names_a_number(self) -> None:
+        with self.changed() as state:
+            state['later'] = {'default_copies': 2}
+        base = self.pve.create_base(DISK)
+        self.assertEqual(self.state['volumes'][base]['copies'], 3)
+        for copies in 2, 1:
+            blank = self.pve.alloc_image(101, 'raw', None, 8192)
+            self.pve.volume_snapshot(blank, 'a')
+            made = blank, self.pve.clone_image(base, 102), self.pve.clone_image(blank, 103, 'a')
+            self.assertEqual({self.state['volumes'][name]['copies'] for name in made}, {copies})
+            self.pve.config['raftblk-copies'] = 1
+
+    def test_the_pool_says_what_a_majority_is(self) -> None:
+        self.pve.volume_snapshot(DISK, 'a')
+        with self.changed() as state:
+            state['volumes'][DISK]['snapshots']['a'].update(machines=[1], has_majority=True)
+            state['volumes'][DISK].update(attached=[2], has_majority=False)
+        self.assertEqual(self.pve.volume_rollback_is_possible(DISK, 'a', []), 1)
+        dies('no majority', self.pve.free_image, DISK)
+        with self.changed() as state:
+            state['volumes'][DISK]['snapshots']['a'].update(machines=[1, 2], has_majority=False)
+            state['volumes'][DISK].update(good_copies=1, has_majority=True)
+        dies('only 2 running', self.pve.volume_rollback_is_possible, DISK, 'a', [])
+        self.pve.free_image(DISK)
+        self.has()
+
     def test_without_a_catalog_it_is_inactive_and_lists_nothing(self):
         for change in {'damaged': 1}, {'majority': False}:
             with self.changed() as state:

@@ -26,6 +26,16 @@ parameters:
   cache: writethrough
   csi.storage.k8s.io/fstype: xfs
 ---
+# Its claims get the pool's default number of copies.  Kubernetes lets no class change its
+# parameters, so the two above keep theirs.
+apiVersion: storage.k8s.io/v1
+kind: StorageClass
+metadata: {name: raftblk-pool}
+provisioner: raftblk
+allowVolumeExpansion: true
+parameters:
+  cache: writethrough
+---
 # A pod needs this level to mount a directory of the host, which has the driver's socket.
 apiVersion: v1
 kind: Namespace

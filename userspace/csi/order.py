@@ -14,6 +14,10 @@ from errors import Code, Refusal, invalid, unfinished
 from names import SnapshotId, VolumeId
 from tool import Volume
 
+# It stands for the pool's default in a volume's name, as in release 0.4.  So a repeated call finds
+# its volume, whatever the default is by then.
+UNNAMED_COPIES = 3
+
 
 @dataclass(frozen=True)
 class Order:
@@ -22,10 +26,15 @@ class Order:
     id: VolumeId
     capacity: csi.CapacityRange
     source: VolumeId | SnapshotId | None
-    copies: int
+    copies: int | None
     cache: str
     shared: bool
     filesystem: str
+
+    @property
+    def placement(self) -> tuple[object, ...]:
+        """Options of 'create'.  Without a number of copies, the pool decides."""
+        return *(('--copies', self.copies) if self.copies else ()), '--on', 'any'
 
 
 def choose_pool(named: str, source: VolumeId | SnapshotId | None) -> str:
@@ -48,7 +57,8 @@ def read(request: csi.CreateVolumeRequest) -> Order:
     kind = '' if use.raw or source else use.filesystem or 'ext4'
     # A clone gets its size in a second step, so its size does not show what was asked for.
     origin = f'{source} {request.capacity_range.required_bytes}' if source else 'blank'
-    properties = f'{wanted.copies} {wanted.cache} {use.shared} {use.raw} {kind} {origin}'
+    copies = wanted.copies or UNNAMED_COPIES
+    properties = f'{copies} {wanted.cache} {use.shared} {use.raw} {kind} {origin}'
     which = VolumeId(choose_pool(wanted.pool, source), names.volume_name(name, properties))
     return Order(which, request.capacity_range, source, wanted.copies, wanted.cache, use.shared,
                  kind)
@@ -56,7 +66,7 @@ def read(request: csi.CreateVolumeRequest) -> Order:
 
 def clone(order: Order, snapshot: SnapshotId) -> None:
     wishes.size(order.capacity, tool.snapshot(snapshot).size)
-    tool.run('create', order.id, '--from', snapshot, '--copies', order.copies, '--on', 'any')
+    tool.run('create', order.id, '--from', snapshot, *order.placement)
 
 
 def scaffold(order: Order) -> SnapshotId | None:
@@ -87,7 +97,7 @@ def begin(order: Order) -> None:
     elif isinstance(order.source, SnapshotId):
         clone(order, order.source)
     else:
-        tool.run('create', order.id, '--copies', order.copies, '--on', 'any',
+        tool.run('create', order.id, *order.placement,
                  '--size', wishes.size_of_blank(order.capacity, order.filesystem))
 
 

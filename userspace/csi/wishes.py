@@ -90,10 +90,10 @@ def use_of_all(capabilities: Iterable[csi.VolumeCapability]) -> Use:
 
 @dataclass(frozen=True)
 class Parameters:
-    """Those of a StorageClass.  pool is empty if the class names none."""
+    """Those of a StorageClass.  pool is empty and copies is None if the class names none."""
 
     pool: str
-    copies: int
+    copies: int | None
     cache: str
 
 
@@ -109,17 +109,18 @@ def own_parameters(every: Mapping[str, str], known: tuple[str, ...]) -> dict[str
 
 def parameters(every: Mapping[str, str], wanted: Use) -> Parameters:
     own = own_parameters(every, ('pool', 'copies', 'cache'))
-    pool, copies = own.get('pool', ''), own.get('copies', '3')
+    pool, copies = own.get('pool', ''), own.get('copies')
     cache = own.get('cache', 'writethrough').lower()
     if pool and not re.fullmatch(names.NAME, pool):
         raise invalid(f'{pool!r} is not the name of a pool')
-    if not re.fullmatch('[0-9]{1,2}', copies) or not 1 <= int(copies) <= MOST_COPIES:
+    if copies is not None and not (re.fullmatch('[0-9]{1,2}', copies)
+                                   and 1 <= int(copies) <= MOST_COPIES):
         raise invalid(f'copies is a number from 1 to {MOST_COPIES}, not {copies!r}')
     if cache not in ('writethrough', 'writeback'):
         raise invalid(f'cache is writethrough or writeback, not {cache!r}')
     if cache == 'writeback' and wanted.shared:
         raise invalid('ReadWriteMany does not go with cache: writeback; use another class')
-    return Parameters(pool, int(copies), cache)
+    return Parameters(pool, int(copies) if copies else None, cache)
 
 
 def allows(capacity: csi.CapacityRange, size: int) -> bool:

@@ -10,7 +10,7 @@ use warnings;
 use base qw(PVE::Storage::Plugin);
 
 use Fcntl qw(O_EXCL O_RDWR);
-use List::Util qw(any min sum0);
+use List::Util qw(any first min sum0);
 use Time::HiRes ();
 
 use Raftblk::Names ();
@@ -22,6 +22,7 @@ our $PATIENCE_SECONDS = 60;
 my $NEWEST_API = 15;
 my $BLOCK = 4096;
 my $SMALLEST = 4 << 20;
+my $COPIES = 3;           # the default of a tool that reports none
 my $FULL_PERCENT = 80;    # a fuller machine takes no new copy
 
 # Otherwise a migration would copy the disks.
@@ -46,7 +47,7 @@ sub properties {
     return {
         'raftblk-copies' => {
             type        => 'integer',
-            description => 'Number of copies of each new disk; 3 by default.',
+            description => q{Number of copies of each new disk; the pool's setting by default.},
             minimum     => 1,
             maximum     => 15,
         },
@@ -69,7 +70,14 @@ sub _pool {
 
 sub _copies {
     my ($scfg) = @_;
-    return Raftblk::Pool::checked_number($scfg->{'raftblk-copies'} // 3);
+    my $named = $scfg->{'raftblk-copies'};
+    return defined $named ? Raftblk::Pool::checked_number($named) : undef;
+}
+
+# Without a number, the pool decides.
+sub _copies_option {
+    my ($copies) = @_;
+    return defined $copies ? ('--copies', $copies) : ();
 }
 
 sub _disk {
@@ -151,17 +159,26 @@ sub _capacity {
     return int min(map { sum0(@rooms[$_ .. $#rooms]) / ($copies - $_) } 0 .. $copies - 1);
 }
 
+# The tool of 0.4 reports no room.  A later one reports none for more copies than machines.
+sub _room {
+    my ($copies, $machines) = @_;
+    my @open = grep { !$_->{drained} && $_->{used_percent} < $FULL_PERCENT } @$machines;
+    my @free = map { $_->{size} * ($FULL_PERCENT - $_->{used_percent}) / 100 } @open;
+    return {
+        size => _capacity($copies, map { $_->{size} } @$machines),
+        free => _capacity($copies, @free),
+        used => int(sum0(map { $_->{size} * $_->{used_percent} / 100 } @$machines) / $copies),
+    };
+}
+
 sub status {
     my ($class, $storeid, $scfg) = @_;
-    my $machines = _pool($scfg)->try_catalog()->{machines} // return (0, 0, 0, 0);
-    my $copies = _copies($scfg);
-    my @open = grep { !$_->{drained} && $_->{used_percent} < $FULL_PERCENT } @$machines;
-    return (
-        _capacity($copies, map { $_->{size} } @$machines),
-        _capacity($copies, map { $_->{size} * ($FULL_PERCENT - $_->{used_percent}) / 100 } @open),
-        int(sum0(map { $_->{size} * $_->{used_percent} / 100 } @$machines) / $copies),
-        1,
-    );
+    my $catalog = _pool($scfg)->try_catalog();
+    return (0, 0, 0, 0) if !$catalog->{machines};
+    my $copies = _copies($scfg) // $catalog->{default_copies} // $COPIES;
+    my $room = (first { $_->{copies} == $copies } @{ $catalog->{room} })
+        // _room($copies, $catalog->{machines});
+    return (@$room{qw(size free used)}, 1);
 }
 
 # ---- names and lists ----
@@ -236,7 +253,7 @@ sub alloc_image {
     return _create(
         _pool($scfg), $vmid, $volname && _new_disk($volname, $vmid),
         '--size', _volume_bytes(($whole + ($fraction && $fraction > 0 ? 1 : 0)) * 1024),
-        '--block-size', 512, '--copies', _copies($scfg),
+        '--block-size', 512, _copies_option(_copies($scfg)),
     );
 }
 
@@ -351,7 +368,7 @@ sub _claim {
 sub _check_unused {
     my ($pool, $name) = @_;
     my $volume = $pool->find_volume($name) // return;
-    if (2 * $volume->{good_copies} > $volume->{copies}) {
+    if ($volume->{has_majority}) {
         close _claim($pool, $name);
     } elsif ($volume->{attached}) {
         die "raftblk: $name has no majority of its copies, and may be in use; "
@@ -398,7 +415,7 @@ sub volume_rollback_is_possible {
         // die "raftblk: $name has no snapshot '$snap'\n";
     my %answers = map { $_->{id} => !$_->{away} } @{ $catalog->{machines} };
     my $holders = $snapshot->{state} eq 'ok' ? grep { $answers{$_} } @{ $snapshot->{machines} } : 0;
-    return 1 if 2 * $holders > $copies;
+    return 1 if $snapshot->{has_majority} // (2 * $holders > $copies);    # for a tool of 0.4
     die "raftblk: only $holders running machines have the snapshot '$snap' of $name, which has "
         . "$copies copies. Start the others, or clone the guest from the snapshot\n";
 }
@@ -429,7 +446,7 @@ sub _clone_volume {
     _finally(
         sub {
             Raftblk::Pool::run('snapshot', 'create', $source);
-            $name = _create($pool, $vmid, $name, '--from', $source, '--copies', $copies);
+            $name = _create($pool, $vmid, $name, '--from', $source, _copies_option($copies));
         },
         sub { $pool->delete_snapshot($from, $scaffold) },
     );
@@ -442,7 +459,7 @@ sub clone_image {
     my $pool = _pool($scfg);
     $vmid = Raftblk::Pool::checked_number($vmid);
     return _create($pool, $vmid, undef, '--from', $pool->id($name, _snapshot($snap)),
-        '--copies', _copies($scfg)) if $snap;
+        _copies_option(_copies($scfg))) if $snap;
     die "raftblk: only a template's disk or a snapshot can be cloned, not $name\n" if !$is_base;
     return _clone_volume($pool, $name, $vmid, undef, _copies($scfg));
 }

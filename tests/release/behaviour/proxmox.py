@@ -15,6 +15,7 @@ from tree import Broken, output
 MACHINES = [{'id': number, 'size': number << 30, 'used_percent': 10, 'away': False,
              'drained': False} for number in (1, 2, 3)]
 SCAFFOLD = re.compile(r'\bclone\.[0-9a-f]{12}\b')       # its digits are random
+DEFAULT = re.compile(r' --copies 3\b')      # a pool without a setting takes that by itself
 
 
 class Proxmox(FakeState):
@@ -52,5 +53,6 @@ class Proxmox(FakeState):
         else:
             if not succeeds:
                 raise Broken(f'it has returned {result}')
+        commands = DEFAULT.sub('', '; '.join(self.state['done'][before:]))
         return {'result': json.loads(json.dumps(result).replace(str(self.home), '/dev/raftblk')),
-                'commands': SCAFFOLD.sub('clone.*', '; '.join(self.state['done'][before:]))}
+                'commands': SCAFFOLD.sub('clone.*', commands)}

@@ -106,13 +106,15 @@ sub names_here {
 
 # ---- the catalog ----
 
+# The tool of 0.4 does not report has_majority.
 sub volume_from {
     my ($json, $self_id) = @_;
     return {
-        name      => checked_name($json->{name}),
-        uuid      => $json->{uuid},
-        attached  => scalar @{ $json->{attached} },
-        has_copy  => (any { $_->{machine} == $self_id && $_->{wanted} } @{ $json->{places} }),
+        name         => checked_name($json->{name}),
+        uuid         => $json->{uuid},
+        attached     => scalar @{ $json->{attached} },
+        has_copy     => (any { $_->{machine} == $self_id && $_->{wanted} } @{ $json->{places} }),
+        has_majority => !!($json->{has_majority} // (2 * $json->{good_copies} > $json->{copies})),
         map { $_ => checked_number($json->{$_}) } qw(size used copies good_copies),
     };
 }
@@ -126,17 +128,26 @@ sub machine_from {
     };
 }
 
-# Return {volumes, machines, damaged}, or {why} if this machine cannot read the catalog.
+sub room_from {
+    my ($json) = @_;
+    return { map { $_ => checked_number($json->{$_}) } qw(copies size free used) };
+}
+
+# Return {volumes, machines, damaged, room, default_copies}, or {why} if this machine cannot read
+# the catalog.  With the tool of 0.4, room is empty and default_copies is undef.
 sub try_catalog {
     my ($self) = @_;
     my $root = status_of($self->{name}) // return { why => 'it is not up on this node' };
     my $catalog = $root->{catalog}
         // return { why => $root->{is_pool} ? $root->{why} : 'it is no pool' };
     my @volumes = grep { $_->{state} ne 'deleted' } @{ $catalog->{volumes} };
+    my $copies = $catalog->{default_copies};
     return {
-        volumes  => [map { volume_from($_, $root->{node_id}) } @volumes],
-        machines => [map { machine_from($_) } @{ $catalog->{machines} }],
-        damaged  => $catalog->{damaged},
+        volumes        => [map { volume_from($_, $root->{node_id}) } @volumes],
+        machines       => [map { machine_from($_) } @{ $catalog->{machines} }],
+        damaged        => $catalog->{damaged},
+        room           => [map { room_from($_) } @{ $catalog->{room} // [] }],
+        default_copies => $copies && checked_number($copies),
     };
 }
 
