@@ -3,7 +3,8 @@
 #
 #   make run                     the small cases and the traces of all models
 #   make run MODELS=votes        of one model
-#   make run MODELS=votes CASES="a b"  only these cases or traces; CASES=--list shows the cases
+#   make run MODELS=votes CASES="a b"  only these cases; CASES=--list shows them
+#   make run MODELS=votes CASES=votes/NAME.txt  replay a trace
 #   make large                   the large cases
 #   make planted [PLANTS="a b"]  the models must find their faults in ../sim/planted.txt
 #   make selftest                the engine, with the model "toy"

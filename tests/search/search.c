@@ -78,9 +78,9 @@ void search_reach(u32 step, const void *state, const char *fault)
 static void begin(const struct search_case *c)
 {
 	sets_clear();
-	seen_events = 0;
 	turn = (struct turn){ };
 	model->begin(c->bounds, turn.state);
+	seen_events = 0;
 }
 
 static void print_step(u32 from, u32 step)

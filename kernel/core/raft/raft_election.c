@@ -327,7 +327,8 @@ static bool raft_withholds_vote(const struct raft *r, u64 now, const struct raft
  *
  * A member without a vote does not stand either, but a candidate with a joint configuration may
  * need it.  So it returns the entry of its own configuration.  That entry is enough, because a
- * majority of that configuration's voters has each later entry that was committed here.
+ * majority of that configuration's voters has each later entry that was committed here.  This needs
+ * a configuration that is in the log, or committed: a joiner must never be told another one.
  */
 static struct raftblk_point raft_end(const struct raft *r)
 {
@@ -350,9 +351,10 @@ static struct raftblk_point raft_end(const struct raft *r)
  * There is an exception, because otherwise two voters could never go on after one of them has had a
  * bad sector.  Let S be the candidate and the members that have voted for it.  If there is no
  * majority without S (RAFT_CLAIM_NEEDED), some member of S has taken part in every commit.  The
- * candidate's log has everything that the others in S have, so it has every committed entry.  The
- * candidate may judge this by its own configuration.  A later one could do without S only after a
- * member of S had acknowledged the change, and then the candidate's log would have it.
+ * candidate's log has all entries for which a commit relied on the others in S, so it has every
+ * committed entry.  The candidate may judge this by its own configuration.  A later one could do
+ * without S only after a member of S had acknowledged the change, and then the candidate's log
+ * would have it.
  *
  * While a voter leaves, the outgoing voters may have a majority without S.  But only a leader that
  * lacks the joint configuration can commit with the outgoing voters alone.  Let T be the last term

@@ -83,7 +83,7 @@ static void peer_clear_unread(const struct raft *r, struct raft_peer *p)
 	p->vote.hopeless = false;
 	p->vote.claims = 0;
 	p->claimed = 0;
-	/* Only a late refusal depends on whether a probe has left. */
+	/* This matters only if a follower refuses entries that it has acknowledged. */
 	if (!bounds->probes)
 		p->probe_sent = false;
 	if (r->role == RAFT_LEADER && p->id != r->id)

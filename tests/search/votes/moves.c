@@ -36,6 +36,16 @@ void member_load(u32 number)
 	set_get(&members, number, &member);
 }
 
+static bool config_is_stale(const struct raft *r)
+{
+	u64 i;
+
+	for (i = r->log->last; i >= r->log->first; i--)
+		if (raftblk_log_entry(r->log, i)->op == RAFTBLK_OP_CONFIG)
+			return r->config.index != i;
+	return r->config.index >= r->log->first;
+}
+
 static u32 member_save(void)
 {
 	const struct raft *r = &member.raft;
@@ -53,8 +63,9 @@ static u32 member_save(void)
 	*f = (struct facts){
 		.role = r->role, .term = r->term, .commit = r->commit,
 		.first = r->log->first, .last = r->log->last,
-		.contradicted = r->contradicted, .incomplete = r->incomplete,
-		.has_lost = r->proof.index, .may_stand = raft_may_campaign(r),
+		.contradicted = r->contradicted, .stale_config = config_is_stale(r),
+		.incomplete = r->incomplete, .has_lost = r->proof.index,
+		.may_stand = raft_may_campaign(r),
 	};
 	for (i = f->first - 1; i <= f->last; i++)
 		f->term_at[i] = raftblk_log_term(r->log, i);

@@ -3,7 +3,8 @@
  * What must hold in each state:
  *
  * 1. A term has at most one leader.
- * 2. No two members commit different entries at one index.
+ * 2. No two members commit different entries at one index.  Each goes by the newest configuration
+ *    in its log.
  * 3. A leader has all entries that were committed in its term or before.
  * 4. A majority of complete members has the committed entries on disk, or knows of their loss.
  * 5. No member could win the next election without all committed entries.
@@ -57,6 +58,8 @@ static const char *note_member(struct state *s, u32 id)
 			return fault("%u and %u have both led term %u", *leader, id, f->term);
 		*leader = id;
 	}
+	if (f->stale_config)
+		return fault("%u goes by a configuration that is not the newest in its log", id);
 	if (f->contradicted || (lacking && lacking <= f->commit))
 		return fault("%u commits another entry than the others", id);
 	while (h->commit < f->commit) {

@@ -131,13 +131,14 @@ void message_clear(struct message *message);
 
 /**
  * struct facts - what the rules need to know of a member, so that they need not unpack it
+ * @stale_config: the configuration in force is not the newest one of its log
  * @term_at: terms of the entries from @first - 1 to @last
  * @trial: 1 + its number after NEW_TERM, without and with a crash before; 0: not known yet
  * @first_move, @nr_moves: see moves_of(); @has_moves: they are known
  */
 struct facts {
 	u8 role, term, commit, first, last;
-	bool contradicted, incomplete, has_lost, may_stand, has_moves;
+	bool contradicted, stale_config, incomplete, has_lost, may_stand, has_moves;
 	u8 term_at[ENTRIES_MAX + 1];
 	u8 nr_moves;
 	u32 first_move;
