@@ -271,12 +271,24 @@ static bool resumes(struct target *t, const struct joiner *j, const struct root_
 	return true;
 }
 
+static int check_role(const struct args *a, const struct raftblk_super *s)
+{
+	if (args_is(a, OPT_ROLE, "learner") || (s->shards && args_is(a, OPT_ROLE, "witness")))
+		return fail(REFUSED(UNSUPPORTED), "%s has no %s; leave out --role",
+			    s->shards ? "a volume with shards" : "a pool", a->opt[OPT_ROLE]);
+	if (!args_is(a, OPT_ROLE, "witness") || s->incompat & RAFTBLK_FEATURE_WITNESSES)
+		return EXIT_OK;
+	return fail(REFUSED(NOT_UPGRADED), "a witness needs release 0.5 on all machines of the pool '%s'. Then "
+		    "run 'raftblk upgrade %s' on one of them, and this command again", s->name, s->name);
+}
+
 static int join_with_group(struct target *t, struct joiner *j)
 {
 	const struct root_join q = {
 		.vg = j->a->opt[OPT_VG], .layout = &j->join.layout, .wait = !j->a->opt[OPT_NO_WAIT],
 		.take_share = balance_after_join, .enrol = join_device, .data = j,
 		.join = &j->join, .force = j->a->opt[OPT_FORCE],
+		.witness = args_is(j->a, OPT_ROLE, "witness"),
 	};
 	confirm_fn *confirm = j->a->opt[OPT_YES] ? confirm_unasked : confirm_name;
 	bool replaces = j->a->opt[OPT_REPLACE];
@@ -288,6 +300,7 @@ static int join_with_group(struct target *t, struct joiner *j)
 	ret = ask_about_volume(t, j);
 	if (!ret && !s->shards && !raftblk_super_is_pool(s))
 		return fail(REFUSED(UNSUPPORTED), "volume '%s' has no shards; give a device instead of --vg", s->name);
+	ret = ret ?: check_role(j->a, s);
 	if (!ret && replaces)
 		ret = check_replaces_itself(j);
 	ret = ret ?: check_place(&j->join, s);
@@ -301,15 +314,17 @@ static int join_with_group(struct target *t, struct joiner *j)
 
 static int parse_member(const struct args *a, struct join *join, struct raftblk_super *s)
 {
+	bool learner = args_is(a, OPT_ROLE, "learner"), witness = args_is(a, OPT_ROLE, "witness");
 	const char *replaced = a->opt[OPT_REPLACE], *why;
 	int ret;
 
-	join->learner = args_is(a, OPT_ROLE, "learner");
-	join->witness = args_is(a, OPT_ROLE, "witness");
-	if (a->opt[OPT_ROLE] && !args_is(a, OPT_ROLE, "voter") && !join->learner && !join->witness)
+	if (a->opt[OPT_ROLE] && !args_is(a, OPT_ROLE, "voter") && !learner && !witness)
 		return fail(EXIT_USAGE, "--role is voter, learner or witness, not '%s'",
 			    a->opt[OPT_ROLE]);
-	if (replaced && a->opt[OPT_ROLE])
+	/* In a pool, each machine is a full member of the root, and keeps its role for itself. */
+	join->learner = learner && !a->opt[OPT_VG];
+	join->witness = witness && !a->opt[OPT_VG];
+	if (replaced && a->opt[OPT_ROLE] && !(witness && a->opt[OPT_VG]))
 		return fail(EXIT_USAGE, "use --role or --replace, not both: a new member gets the role of "
 			    "the one it replaces");
 	/* A name is looked up when the leader has listed the members. */
@@ -397,7 +412,7 @@ static const struct opt join_opts[] = {
 	OPT_DEF_ADDR,
 	{ OPT_ROLE, "role", "voter|learner|witness",
 	  "role of this member; voter by default",
-	  FOR_PLAIN },
+	  FOR_PLAIN | FOR_POOL },
 	{ OPT_REPLACE, "replace", "NODE",
 	  "take the place of this member", FOR_PLAIN | FOR_POOL },
 	{ OPT_ADOPT, "adopt", NULL,
@@ -446,7 +461,9 @@ const struct verb join_verb = {
 	"\n"
 	"A pool takes --vg instead of DEV, and 90 % of that group's free space. A machine\n"
 	"that has lost its disk or its root comes back with the command that 'member replace'\n"
-	"prints. If VG still has the thin pool, its copies and snapshots stay.\n"
+	"prints. If VG still has the thin pool, its copies and snapshots stay. With --role\n"
+	"witness, the machine gets no thin pool and no copy. It votes for each volume with two\n"
+	"copies, and needs 68 MiB of VG for each.\n"
 	"\n"
 	"A volume with shards takes --vg instead of DEV. This machine then gets its share\n"
 	"of the shards, as with 'raftblk balance'. With --no-wait, it gets none yet.\n"

@@ -82,6 +82,8 @@ static int show_join(struct target *t, const struct request *q)
 	printf("raftblk join %s %s --addr %s", ADDRESS_TEXT(&self),
 	       vol->shards || vol->is_pool ? "--vg GROUP" : "DEVICE",
 	       in_place ? ADDRESS_TEXT(&old) : "ADDRESS");
+	if (in_place && catalog_is_witness(t->pool->catalog, q->node))
+		role = "witness";
 	if (role && strcmp(role, "voter"))
 		printf(" --role %s", role);
 	if (vol->has.log_path)
@@ -105,6 +107,8 @@ static int check_shards(const struct request *q, struct nl_volume *vol, bool rep
 	const char *kind = vol->is_pool ? "is a pool" : "has shards";
 
 	if (!vol->shards && !vol->is_pool)
+		return EXIT_OK;
+	if (role && !q->node && vol->is_pool && !strcmp(role, "witness"))
 		return EXIT_OK;
 	if (role && (q->node || strcmp(role, "voter")))
 		return fail(REFUSED(UNSUPPORTED), "%s %s, so each machine votes, and there are no roles. For a "

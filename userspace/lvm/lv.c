@@ -11,6 +11,7 @@
 #define TAG_POOL	"raftblk_pool="
 #define TAG_RESCUE	"raftblk_rescue="
 #define TAG_SUSPECT	"raftblk_suspect="
+#define TAG_WITNESS	"raftblk_witness"
 #define TAG_NOTED	"raftblk_noted"
 #define TAG_BACKUP	"raftblk_backup"
 
@@ -81,6 +82,7 @@ void lv_parse_tags(struct lv *lv, const char *list, bool is_thin_pool)
 	lv->begun = find_uuid(list, TAG_RESCUE, lv->uuid);
 	lv->kind = parse_kind(lv, list, is_thin_pool);
 	lv->suspicion = parse_suspicion(list);
+	lv->witness = find_tag(list, TAG_WITNESS);
 	lv->noted = find_tag(list, TAG_NOTED);
 }
 
@@ -108,9 +110,16 @@ struct lv_tags lv_format_tags(const struct lv *lv)
 		add_tag(&tags, thin_tags[lv->kind], lv->uuid);
 	if (lv->suspicion)
 		add_tag(&tags, suspect_tags[lv->suspicion], NULL);
+	if (lv->witness)
+		add_tag(&tags, TAG_WITNESS, NULL);
 	if (lv->noted)
 		add_tag(&tags, TAG_NOTED, NULL);
 	return tags;
+}
+
+bool lv_is_witness_log(const struct lv *lv, const u8 *pool)
+{
+	return lv_is_thin_volume(lv) && !lv->thin[0] && !memcmp(lv->pool, pool, sizeof(lv->pool));
 }
 
 const char *lv_suspect_tag(enum suspicion why)

@@ -23,7 +23,7 @@ enum lv_kind {
 	LV_ROOT,	/* of a pool, or of a volume with shards */
 	LV_SHARD,
 	LV_THIN_POOL,
-	LV_COPY,	/* of a volume in a pool */
+	LV_COPY,	/* of a volume in a pool; on a witness, it is thick and has only the log */
 	LV_SNAPSHOT,
 	LV_DRAFT,	/* a clone that is not whole yet */
 	LV_BACKUP,	/* the snapshot that a backup reads */
@@ -58,6 +58,7 @@ struct vg {
  * @uuid: that of a snapshot, or of a copy's or draft's volume.  If @begun, that of the volume or
  *	pool before the rescue
  * @begun: its rescue has begun, so it is no copy for tend
+ * @witness: it is the root of a machine that is only a witness of its pool
  * @noted: it is old metadata, and the pool has acted on that repair
  * @failed: the thin pool needs a check, has failed, or is read-only
  * @partial: it lacks a disk, or LVM cannot tell its state
@@ -84,6 +85,7 @@ struct lv {
 	u32 shard;
 	enum suspicion suspicion;
 	bool begun;
+	bool witness;
 	bool noted;
 
 	/* The state in the kernel */
@@ -101,6 +103,9 @@ static inline bool lv_is_thin_volume(const struct lv *lv)
 {
 	return lv->kind == LV_COPY || lv->kind == LV_SNAPSHOT || lv->kind == LV_DRAFT;
 }
+
+/* Is it a witness's log in the pool with this UUID, or the draft of one? */
+bool lv_is_witness_log(const struct lv *lv, const u8 *pool);
 
 /* The tags that say what it is come first. */
 struct lv_tags {

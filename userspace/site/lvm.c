@@ -154,6 +154,7 @@ int lvm_create(struct lvm *lvm, const char *name, u32 shard, u64 bytes)
 	snprintf(suffix, sizeof(suffix), shard ? "shard-%u" : "root", shard);
 	lv = lv_describe(&lvm->vg, shard ? LV_SHARD : LV_ROOT, lvm->uuid, name, suffix);
 	lv.shard = shard;
+	lv.witness = lvm->witness;
 	lv.bytes = lvm_round(lvm, bytes);
 	disk = choose_disk(lvm, lv.bytes);
 	strcpy(lv.disk, disk ? disk->name : "");

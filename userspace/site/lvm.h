@@ -16,6 +16,7 @@
 /**
  * struct lvm - a volume group, and what one volume has in it
  * @uuid: of the volume
+ * @witness: a new root gets the tag of a witness
  * @stale: @disk has to be read again before it is used
  * @disk: those on which new logical volumes may be made
  * @lv: 0: the root; then the shards
@@ -23,6 +24,7 @@
 struct lvm {
 	u8 uuid[16];
 	struct vg vg;
+	bool witness;
 	bool stale;
 	u32 nr_disks;
 	struct pv disk[LVM_DISKS];

@@ -209,8 +209,8 @@ static bool pool_ok(const struct raftblk_super *s)
 	if (!(s->incompat & RAFTBLK_POOLED))
 		return true;
 	return !(s->incompat & RAFTBLK_SHARDED) && s->incompat & RAFTBLK_FEATURE_CLIENTS &&
-	       s->data_sectors && s->copies <= RAFTBLK_MEMBERS_LIMIT &&
-	       !s->copies == raftblk_super_is_pool(s);
+	       (s->data_sectors || (s->copies && s->incompat & RAFTBLK_FEATURE_WITNESSES)) &&
+	       s->copies <= RAFTBLK_MEMBERS_LIMIT && !s->copies == raftblk_super_is_pool(s);
 }
 
 /* A block of 4 KiB must be in one piece on the device. */

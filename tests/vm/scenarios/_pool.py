@@ -41,14 +41,14 @@ def _found(node, *options):
                  timeout=300)
 
 
-def _join(node, member):
+def _join(node, member, *options):
     token = member.raftblk('token', POOL).out.strip()
     node.raftblk('join', member.name, '--vg', GROUP, '--addr', node.address, '--token', token,
-                 timeout=300)
+                 *options, timeout=300)
 
 
-def join(node, member):
-    _join(node, member)
+def join(node, member, *options):
+    _join(node, member, *options)
     start_tend(node)
 
 

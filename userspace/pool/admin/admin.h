@@ -44,6 +44,9 @@ const struct pool_volume *pool_poll_volume(struct pool *p, const struct pool_vol
 /* Explain why an order for the volume @name was refused with @err, unless that is 0. */
 int pool_refused(const struct pool *p, const char *name, int err);
 
+/* Refuse the command @verb on a witness.  The catalog has been read. */
+int pool_refuse_witness(const struct pool *p, const char *verb);
+
 /* Refuse because @user writes to @v, unheard by the pool.  @way_out follows "Stop it there, or". */
 int pool_refuse_unheard(const struct pool *p, const struct pool_volume *v, u32 user,
 			const char *way_out);
@@ -192,6 +195,7 @@ int pool_create(struct nl *nl, const char *vg, struct raftblk_super *s);
  * @enrol: gets @data; formats the root's device, and has the cluster add the member
  * @join: has the members, and the one that this machine replaces
  * @force: skip kept_check()
+ * @witness: this machine is to be only a witness of the pool's volumes
  */
 struct root_join {
 	const char *vg;
@@ -202,6 +206,7 @@ struct root_join {
 	void *data;
 	const struct join *join;
 	bool force;
+	bool witness;
 };
 
 /* @s has what the leader has said about the root.  @q->enrol completes it. */

@@ -33,6 +33,13 @@ int pool_refused(const struct pool *p, const char *name, int err)
 	}
 }
 
+int pool_refuse_witness(const struct pool *p, const char *verb)
+{
+	return !catalog_is_witness(p->catalog, p->self) ? EXIT_OK :
+	       fail(REFUSED(UNSUPPORTED), "this machine is only a witness of the pool '%s', and has no data; run "
+		    "'raftblk %s' on a machine with copies", p->name, verb);
+}
+
 int pool_refuse_unheard(const struct pool *p, const struct pool_volume *v, u32 user,
 			const char *way_out)
 {
@@ -106,7 +113,9 @@ void pool_tell_why(const struct pool *p, u32 machine, enum unfit why)
 
 	if (why == UNFIT_FULL)
 		fail_set_cause(RAFTBLK_REFUSAL_NO_ROOM);
-	if (why == UNFIT_DRAINED)
+	if (why == UNFIT_KIND)
+		fprintf(stderr, "  %s is only a witness, and has no room for data\n", host);
+	else if (why == UNFIT_DRAINED)
 		fprintf(stderr, "  %s is drained; 'raftblk balance %s --undrain %s' ends that\n", host,
 			p->name, host);
 	else if (why == UNFIT_FULL)

@@ -16,16 +16,24 @@
 #include "../local/rescue_lvm.h"
 #include "admin.h"
 
+static void tell_up(const struct pool *p)
+{
+	if (p->sight->witness)
+		printf("pool '%s' is up: this machine is node %u, a witness with %s for logs\n", p->name,
+		       p->self, SIZE_TEXT(p->sight->free_bytes));
+	else
+		printf("pool '%s' is up: this machine is node %u, with %s for copies\n", p->name, p->self,
+		       SIZE_TEXT(p->sight->space.bytes));
+	pool_tell_survival(p);
+}
+
 int pool_welcome(struct nl *nl, const char *name)
 {
 	struct pool p;
 	int ret = pool_open(&p, nl, name) ?: pool_report(&p);
 
-	if (!ret) {
-		printf("pool '%s' is up: this machine is node %u, with %s for copies\n", name, p.self,
-		       SIZE_TEXT(p.sight->space.bytes));
-		pool_tell_survival(&p);
-	}
+	if (!ret)
+		tell_up(&p);
 	pool_close(&p);
 	if (!systemd_start_tend(name))
 		fprintf(stderr, "systemd does not run here, so keep 'raftblk tend %s' running yourself.\n",
@@ -71,14 +79,15 @@ static int check_no_leftover(const struct lvm *lvm, const char *name)
 /* This takes seconds, and is not interrupted: it leaves a member, or no logical volume. */
 static int make_root(struct site *site, const struct raftblk_super *s, const struct root_join *q)
 {
-	bool is_pool = raftblk_super_is_pool(s), inherited = false;
+	bool has_copies = raftblk_super_is_pool(s) && !q->witness, inherited = false;
 	struct device dev;
 	sigset_t before;
-	int ret = is_pool ? stock_inherit(&site->lvm.vg, s->name, s->uuid, &inherited) : EXIT_OK;
-	bool needs_thin = is_pool && !inherited;
+	int ret = has_copies ? stock_inherit(&site->lvm.vg, s->name, s->uuid, &inherited) : EXIT_OK;
+	bool needs_thin = has_copies && !inherited;
 
 	if (ret)
 		return ret;
+	site->lvm.witness = q->witness;
 	signals_defer(&before);
 	ret = lvm_create(&site->lvm, s->name, 0, layout_bytes(q->layout)) ?:
 	      (needs_thin ? thin_make_pool(&site->lvm, s->name) : EXIT_OK) ?:

@@ -14,6 +14,7 @@
 #include "../plan/lost.h"
 #include "../plan/orders.h"
 #include "../plan/snapshot.h"
+#include "../plan/witness.h"
 #include "admin.h"
 
 #define STUCK_MS		60000
@@ -39,7 +40,7 @@ int pool_set_drained(struct pool *p, u32 machine, bool drained)
 
 static const struct place *find_seen(const struct pool_volume *v, enum seen seen)
 {
-	volume_for_each_place(place, v)
+	volume_for_each_part(place, v)
 		if (place->wanted && place->seen == seen)
 			return place;
 	return NULL;
@@ -71,7 +72,12 @@ static void tell_stuck(const struct pool *p, const struct pool_volume *v, u32 ma
 	} else if (next) {
 		fputs("its new copy does not get on:\n", stderr);
 		pool_tell_trouble(p, next->machine);
-	} else if (volume_wants(v, machine) && !machine_choose(p->sight, p->catalog, v)) {
+	} else if (catalog_is_witness(p->catalog, machine) && volume_wants(v, machine) &&
+		   !witness_choose(p->sight, p->catalog, v)) {
+		fputs("it needs its witness; let another witness join, or give the volume three copies\n",
+		      stderr);
+	} else if (volume_wants(v, machine) && !catalog_is_witness(p->catalog, machine) &&
+		   !machine_choose(p->sight, p->catalog, v)) {
 		fputs("no other machine can take its copy; let one more join\n", stderr);
 		pool_tell_unfit(p, v);
 	} else {

@@ -138,6 +138,18 @@ static int check_root_is_lost(const struct lv *root, const struct join *join, co
 		    "this command again", root->path, name, name, name, root->path);
 }
 
+/* A witness cannot lead, so it could not give its logs the machine's new node id. */
+static int check_no_logs(const struct lvm_listing *l, const struct raftblk_super *s)
+{
+	for_each_lv(lv, l)
+		if (lv_is_witness_log(lv, s->uuid))
+			return fail(REFUSED(EXISTS), "this machine still has logs of the pool '%s', such as %s. If "
+				    "'raftblk status %s' on another machine shows that all copies work, run 'raftblk "
+				    "down %s' and 'lvremove @raftblk_pool=%s' here, and this command again", s->name,
+				    lv->path, s->name, s->name, UUID_TEXT(s->uuid));
+	return EXIT_OK;
+}
+
 /* An older module starts no copy that names the former node id. */
 static int check_module(void)
 {
@@ -195,10 +207,14 @@ int pool_prepare_rejoin(struct nl *nl, const struct raftblk_super *s, const stru
 	thin = stock_of_pool(&l, LV_THIN_POOL, s->uuid);
 	if (lvm_has(&lvm, 0) && !is_up)
 		ret = check_root_is_lost(&lvm.lv[0], q->join, s->name);
-	if (!ret && thin)
+	ret = ret ?: check_no_logs(&l, s);
+	if (!ret && thin && q->witness)
+		ret = fail(REFUSED(EXISTS), "this machine still has the thin pool %s, so it was no witness; "
+			   "leave out --role", thin->path);
+	else if (!ret && thin)
 		ret = check_module() ?:
 		      q->force ? EXIT_OK : kept_check(nl, &l, thin, q->join->replaces);
-	else if (!ret)
+	else if (!ret && !q->witness)
 		ret = thin_check_group(&lvm, lvm_round(&lvm, layout_bytes(q->layout)));
 	ret = ret ?: confirm_rejoin(s, thin, confirm);
 	if (!ret && is_up)
@@ -258,6 +274,7 @@ static int finish(struct nl *nl, const char *name, u32 old)
 	}
 	if (!ret)
 		printf("The pool now %s. Replace no other disk before 'raftblk status %s' says OK.\n",
+		       p.thin->witness ? "makes this machine's logs again" :
 		       p.thin->nr ? "brings this machine's copies up to date" : "builds the lost copies again",
 		       name);
 	pool_close(&p);

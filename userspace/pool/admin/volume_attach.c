@@ -50,7 +50,7 @@ int pooled_attach(struct pool *p, const char *volume)
 {
 	struct nl_borrowed attached = { .size = 0 };
 	struct pool_volume v;
-	int ret = pool_find_volume(p, volume, &v);
+	int ret = pool_find_volume(p, volume, &v) ?: pool_refuse_witness(p, "attach");
 
 	if (ret)
 		return ret;

@@ -10,6 +10,7 @@
 #include "../../lib/terminal.h"
 #include "../local/store.h"
 #include "../plan/orders.h"
+#include "../plan/witness.h"
 #include "admin.h"
 
 #define ATTEMPTS	3
@@ -96,15 +97,27 @@ static u32 first_copies(const struct pool_volume *v)
 	return v->nr_cloners ?: v->copies;
 }
 
+static bool is_postponed(const struct pool *p, const struct place *place)
+{
+	return place->wanted && place->seen != SEEN_GOOD && !sight_hears(p->sight, place->machine);
+}
+
 /* Count the first copies that cannot be made now, because their machines are away. */
 static u32 count_postponed(const struct pool *p, const struct pool_volume *v)
 {
 	u32 nr = 0;
 
 	volume_for_each_place(place, v)
-		nr += place->wanted && place->seen != SEEN_GOOD &&
-		      !sight_hears(p->sight, place->machine);
+		nr += is_postponed(p, place);
 	return nr;
+}
+
+static bool awaits_witness(const struct pool *p, const struct pool_volume *v)
+{
+	const struct place *place = witness_wanted(v);
+
+	return place && place_is_arriving(place) && !is_postponed(p, place) &&
+	       place->own != OWN_REFUSED;
 }
 
 /* The machine that has failed or gone is unfit now.  Could the others make the volume? */
@@ -119,9 +132,14 @@ static bool has_other_machines(const struct pool *p, const struct creation *c)
 /* Do machines that have gone since the record was stored keep a blank volume from getting ready? */
 static bool is_stranded(const struct pool *p, const struct pool_volume *v)
 {
+	u32 able = 0;
+
 	if (volume_is_clone(v))
 		return false;
-	return 2 * count_postponed(p, v) >= v->copies ||
+	volume_for_each_part(place, v)
+		if (place->wanted && !is_postponed(p, place))
+			able |= place_bit(v, place);
+	return !volume_is_majority(v, able, VOTERS_PLANNED) ||
 	       (v->state == VOLUME_NEW && v->founder && !sight_hears(p->sight, v->founder));
 }
 
@@ -162,7 +180,7 @@ void pooled_await_copies(struct pool *p, struct pool_volume *v)
 		if (v->state == VOLUME_DELETED || is_refused(v) ||
 		    now_ms() >= viable_at + STRANDED_MS)
 			break;
-		if (v->state == VOLUME_READY &&
+		if (v->state == VOLUME_READY && !awaits_witness(p, v) &&
 		    count_good(v) + count_postponed(p, v) >= first_copies(v))
 			break;
 	}
@@ -172,7 +190,7 @@ void pooled_await_copies(struct pool *p, struct pool_volume *v)
 /* The machines that have failed explain it.  The others may only be waiting for those. */
 void pooled_tell_missing(const struct pool *p, const struct pool_volume *v)
 {
-	volume_for_each_place(place, v)
+	volume_for_each_part(place, v)
 		if (is_refused(v) ? place->own == OWN_REFUSED :
 		    v->state == VOLUME_NEW ? place->machine == v->founder || place->founds :
 		    place->wanted && place->seen != SEEN_GOOD)
@@ -200,9 +218,13 @@ static void tell_ready(const struct pool *p, const struct pool_volume *v)
 		fprintf(stderr, "It should have %u copies, and gets the rest as soon as it can.\n", v->copies);
 		if (count_good(v) < first_copies(v))
 			pooled_tell_missing(p, v);
+	} else if (volume_needs_witness(v) && catalog_offers_witness(p->catalog)) {
+		if (or_zero(witness_wanted(v), seen) != SEEN_GOOD)
+			fprintf(stderr, "It needs both copies until it has its witness; 'raftblk status %s' says "
+				"what that waits for.\n", p->name);
 	} else if (v->copies == 2) {
 		fputs("With 2 copies, a volume needs both. While one machine is away, it stands still. 3 "
-		      "copies avoid that.\n", stderr);
+		      "copies or a witness avoid that.\n", stderr);
 	}
 }
 

@@ -43,7 +43,7 @@ static u32 count_left(const struct pool *p, const struct pool_volume *v)
 {
 	u32 left = 0;
 
-	volume_for_each_place(place, v)
+	volume_for_each_part(place, v)
 		left += sight_hears(p->sight, place->machine);
 	return left;
 }
@@ -52,18 +52,18 @@ void pooled_await_freed(struct pool *p, const struct pool_volume *v)
 {
 	struct pool_volume rest = *v;
 	u64 until = now_ms() + PATIENCE_MS;
+	u32 all = volume_nr_parts(v);
 
 	while (count_left(p, &rest) && now_ms() < until) {
 		const struct pool_volume *now = pool_poll_volume(p, &rest);
 
 		rest = now ? *now : (struct pool_volume){ .nr_places = 0 };
-		progress_show("freeing copies", v->nr_places - min(v->nr_places, rest.nr_places),
-			      v->nr_places, false);
+		progress_show("freeing copies", all - min(all, volume_nr_parts(&rest)), all, false);
 	}
 	progress_end();
-	if (rest.nr_places) {
+	if (volume_nr_parts(&rest)) {
 		fputs("Some machines will free their copies later:\n", stderr);
-		volume_for_each_place(place, &rest)
+		volume_for_each_part(place, &rest)
 			pool_tell_trouble(p, place->machine);
 	}
 }

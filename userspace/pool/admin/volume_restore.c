@@ -121,7 +121,8 @@ static int check_pool(const struct restoration *r)
 {
 	struct pool_volume planned = *r->wanted;
 
-	return store_read(r->p) ?: check_names(r) ?: pooled_plan(r->p, &planned, r->where) ?:
+	return store_read(r->p) ?: pool_refuse_witness(r->p, "restore") ?: check_names(r) ?:
+	       pooled_plan(r->p, &planned, r->where) ?:
 	       check_room(r, &planned, r->from->data_bytes, 2);
 }
 

@@ -3,14 +3,46 @@
 
 #include "catalog.h"
 
+static struct place *place_insert(struct pool_volume *v, bool witness)
+{
+	struct place *p = &v->place[witness ? volume_nr_parts(v) : v->nr_places];
+
+	memmove(p + 1, p, (v->place + volume_nr_parts(v) - p) * sizeof(*p));
+	*(witness ? &v->nr_witnesses : &v->nr_places) += 1;
+	return p;
+}
+
+static void sort_places(const struct catalog *c, struct pool_volume *v)
+{
+	struct place was[ARRAY_SIZE(v->place)];
+	u32 nr = volume_nr_parts(v);
+
+	memcpy(was, v->place, sizeof(was));
+	v->nr_places = v->nr_witnesses = 0;
+	for (const struct place *p = was; p < was + nr; p++)
+		*place_insert(v, catalog_is_witness(c, p->machine)) = *p;
+}
+
+static bool has_witness(const struct catalog *c)
+{
+	catalog_for_each(r, c, RECORD_MACHINE)
+		if (r->machine.witness)
+			return true;
+	return false;
+}
+
 void catalog_settle(struct catalog *c)
 {
+	bool sorts = has_witness(c);
+
 	catalog_for_each(r, c, RECORD_VOLUME) {
 		struct pool_volume *old = volume_is_rollback(&r->volume) ?
 					  catalog_volume(c, r->volume.replaces) : NULL;
 
 		if (old)
 			old->state = VOLUME_DELETED;
+		if (sorts)
+			sort_places(c, &r->volume);
 	}
 }
 
@@ -74,6 +106,13 @@ bool catalog_is_drained(const struct catalog *c, u32 machine)
 	return m && m->drained;
 }
 
+bool catalog_is_witness(const struct catalog *c, u32 machine)
+{
+	const struct pool_machine *m = catalog_machine(c, machine);
+
+	return m && m->witness;
+}
+
 struct pool_volume *catalog_volume(const struct catalog *c, const u8 *uuid)
 {
 	catalog_for_each(r, c, RECORD_VOLUME)
@@ -101,37 +140,38 @@ u32 catalog_copies(const struct catalog *c, u32 machine)
 
 u64 catalog_promised(const struct catalog *c, u32 machine)
 {
+	bool has_data = !catalog_is_witness(c, machine);
 	u64 bytes = 0;
 
 	catalog_for_each(r, c, RECORD_VOLUME)
 		if (volume_wants(&r->volume, machine))
-			bytes += r->volume.wanted_size + r->volume.log_bytes;
+			bytes += (has_data ? r->volume.wanted_size : 0) + r->volume.log_bytes;
 	return bytes;
 }
 
 struct place *volume_place(const struct pool_volume *v, u32 machine)
 {
-	volume_for_each_place(p, v)
+	volume_for_each_part(p, v)
 		if (p->machine == machine)
 			return (struct place *)p;
 	return NULL;
 }
 
-struct place *volume_place_add(struct pool_volume *v, u32 machine)
+struct place *volume_part_add(struct pool_volume *v, u32 machine, bool witness)
 {
 	struct place *p = volume_place(v, machine);
 
-	if (p || v->nr_places == ARRAY_SIZE(v->place))
+	if (p || volume_is_full(v))
 		return p;
-	p = &v->place[v->nr_places++];
+	p = place_insert(v, witness);
 	*p = (struct place){ .machine = machine };
 	return p;
 }
 
 void volume_place_remove(struct pool_volume *v, struct place *p)
 {
-	v->nr_places--;
-	memmove(p, p + 1, (v->place + v->nr_places - p) * sizeof(*p));
+	*(place_is_witness(v, p) ? &v->nr_witnesses : &v->nr_places) -= 1;
+	memmove(p, p + 1, (v->place + volume_nr_parts(v) - p) * sizeof(*p));
 }
 
 bool volume_wants(const struct pool_volume *v, u32 machine)
@@ -148,6 +188,26 @@ u32 volume_count_wanted(const struct pool_volume *v)
 	volume_for_each_place(p, v)
 		nr += p->wanted;
 	return nr;
+}
+
+static u32 count_voters(const struct pool_volume *v, enum voters voters)
+{
+	u32 seen = 0, planned = v->copies;
+
+	volume_for_each_part(p, v) {
+		seen += seen_votes(p->seen);
+		planned += place_is_witness(v, p) && p->wanted;
+	}
+	if (voters == VOTERS_SEEN)
+		return seen;
+	return voters == VOTERS_FIRST && volume_is_clone(v) ? v->nr_cloners : planned;
+}
+
+bool volume_is_majority(const struct pool_volume *v, u32 places, enum voters voters)
+{
+	u32 copies = (1U << v->nr_places) - 1;
+
+	return places & copies && 2U * __builtin_popcount(places) > count_voters(v, voters);
 }
 
 bool volume_has_copy(const struct pool_volume *v, u32 machine)

@@ -114,6 +114,7 @@ struct lost_blocks {
  * @missing_disk: an enum missing_disk
  * @disk_fails: it cannot read the superblocks of one of its copies
  * @verifying: it compares the copies of a volume, before that gives one up
+ * @free_bytes: of its volume group; only a witness reports this
  *
  * A profile may be missing or old, so zeros mean "not known", and nothing is destroyed on its word.
  */
@@ -126,17 +127,21 @@ struct machine_profile {
 	u8 disk_fails;
 	u8 verifying;
 	struct lost_blocks lost[PROFILE_LOSSES];
+	u64 free_bytes;
 };
 
 /**
  * struct pool_machine - a machine with disks
  * @id: its node id in the root
  * @drained: it is to give all its copies away
+ * @witness: it has only the logs of witnesses, and no thin pool.  @space has no figures, so a
+ *	client of release 0.4 gives it no copy either
  * @error: why it has last failed to do something, or ""
  */
 struct pool_machine {
 	u32 id;
 	bool drained;
+	bool witness;
 	struct thin_space space;
 	char error[POOL_ERROR];
 	struct machine_profile profile;
@@ -163,7 +168,7 @@ enum own {
 };
 
 /**
- * struct place - a machine that has a copy, or should have one
+ * struct place - a machine that has a copy or a witness, or should have one
  * @wanted: it should
  * @has_room: its logical volume is large enough for @wanted_size
  * @founds: it is to make its copy from a snapshot, and has not reported a copy yet
@@ -194,6 +199,8 @@ enum volume_state {
  * @size: the group has at least this size
  * @wanted_size: it is to grow to this
  * @used: about how much room its leader's copy takes
+ * @place: first the @nr_places of copies, and then the @nr_witnesses.  The stored record does not
+ *	tell them apart; catalog_settle() does so by their machines
  * @user: the machines and clients that have attached it, by their node ids in the root
  * @from, @cloner: the snapshot that it was made from, and the machines that were to do so, by the
  *	node ids that they have in that snapshot
@@ -214,6 +221,7 @@ struct pool_volume {
 	u64 wanted_size;
 	u64 used;
 	u32 nr_places;
+	u32 nr_witnesses;
 	struct place place[POOL_MACHINES];
 	u32 nr_users;
 	u32 user[POOL_USERS];
@@ -319,10 +327,35 @@ struct catalog {
 #define catalog_for_each(r, c, of_kind) \
 	for (__typeof__(&(c)->record[0]) r = (c)->record; r < (c)->record + (c)->nr; r++) \
 		if (r->kind == (of_kind))
-#define volume_for_each_place(p, v) \
-	for (__typeof__(&(v)->place[0]) p = (v)->place; p < (v)->place + (v)->nr_places; p++)
+#define volume_for_places(p, v, first, end) \
+	for (__typeof__(&(v)->place[0]) p = (v)->place + (first); p < (v)->place + (end); p++)
+/* The places of copies, of witnesses, or of both */
+#define volume_for_each_place(p, v)	volume_for_places(p, v, 0, (v)->nr_places)
+#define volume_for_each_witness(p, v)	volume_for_places(p, v, (v)->nr_places, volume_nr_parts(v))
+#define volume_for_each_part(p, v)	volume_for_places(p, v, 0, volume_nr_parts(v))
 #define snapshot_for_each_taker(t, s) \
 	for (__typeof__(&(s)->taker[0]) t = (s)->taker; t < (s)->taker + (s)->nr_takers; t++)
+
+static inline u32 volume_nr_parts(const struct pool_volume *v)
+{
+	return v->nr_places + v->nr_witnesses;
+}
+
+static inline bool volume_is_full(const struct pool_volume *v)
+{
+	return volume_nr_parts(v) == ARRAY_SIZE(v->place);
+}
+
+static inline bool place_is_witness(const struct pool_volume *v, const struct place *p)
+{
+	return p >= v->place + v->nr_places;
+}
+
+/* A set of the places of @v has this bit for @p. */
+static inline u32 place_bit(const struct pool_volume *v, const struct place *p)
+{
+	return 1U << (p - v->place);
+}
 
 /* record.c */
 
@@ -348,7 +381,8 @@ bool profiles_encode(const struct catalog *c, const u8 *pool, const struct profi
 
 /*
  * Call this after each read.  A rollback writes only the record of the new volume, so that it
- * happens at once or not at all.  This marks the volume that it replaces as deleted.
+ * happens at once or not at all.  This marks the volume that it replaces as deleted.  It also sorts
+ * out the places of witnesses.
  */
 void catalog_settle(struct catalog *c);
 
@@ -363,12 +397,13 @@ u32 catalog_chosen_copies(const struct catalog *c);
 
 struct pool_machine *catalog_machine(const struct catalog *c, u32 id);
 bool catalog_is_drained(const struct catalog *c, u32 machine);
+bool catalog_is_witness(const struct catalog *c, u32 machine);
 struct pool_volume *catalog_volume(const struct catalog *c, const u8 *uuid);
 
 /* A deleted volume has given up its name. */
 struct pool_volume *catalog_named(const struct catalog *c, const char *name);
 
-/* The copies that @machine has, or is to get: one of @v?  How many in all? */
+/* The copies or witnesses that @machine has, or is to get: one of @v?  How many in all? */
 bool volume_has_copy(const struct pool_volume *v, u32 machine);
 u32 catalog_copies(const struct catalog *c, u32 machine);
 
@@ -381,14 +416,32 @@ static inline u64 volume_limit(u32 extent)
 	return (u64)extent << 22;
 }
 
+/* The place of a copy or a witness. */
 struct place *volume_place(const struct pool_volume *v, u32 machine);
 
-/* The same, but add the place if it is missing. */
-struct place *volume_place_add(struct pool_volume *v, u32 machine);
+/* The same, but add the place if it is missing.  The places of witnesses may move. */
+struct place *volume_part_add(struct pool_volume *v, u32 machine, bool witness);
+
+static inline struct place *volume_place_add(struct pool_volume *v, u32 machine)
+{
+	return volume_part_add(v, machine, false);
+}
+
 void volume_place_remove(struct pool_volume *v, struct place *p);
 bool volume_wants(const struct pool_volume *v, u32 machine);
 
+/* Witnesses do not count. */
 u32 volume_count_wanted(const struct pool_volume *v);
+
+enum voters {
+	VOTERS_SEEN,		/* those that the leader has last listed */
+	VOTERS_PLANNED,		/* all copies that it should have, and its witness */
+	VOTERS_FIRST,		/* the same, but a clone begins with its founders alone */
+};
+
+/* Are these @places a majority of those @voters, with a copy among them?  See place_bit(). */
+bool volume_is_majority(const struct pool_volume *v, u32 places, enum voters voters);
+
 bool volume_has_user(const struct pool_volume *v, u32 id);
 
 /* Return false if there is no room. */

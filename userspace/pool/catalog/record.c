@@ -122,7 +122,7 @@ static void code_ids(struct codec *c, u32 *ids, u32 nr, u32 room)
 
 static void code_machine(struct codec *c, struct pool_machine *m)
 {
-	u8 drained = m->drained;
+	u8 drained = m->drained, witness = m->witness;
 
 	code_le32(c, &m->id);
 	code_u8(c, &drained, true);
@@ -131,7 +131,9 @@ static void code_machine(struct codec *c, struct pool_machine *m)
 	code_u8(c, &m->space.trouble, THIN_FAILING);
 	code_le64(c, &m->space.bytes);
 	code_text(c, m->error, POOL_ERROR);
+	code_u8(c, &witness, true);
 	m->drained = drained;
+	m->witness = witness;
 	c->invalid |= !m->id;
 }
 
@@ -153,6 +155,9 @@ static void code_place(struct codec *c, struct place *p)
 
 static void code_volume(struct codec *c, struct pool_volume *v)
 {
+	/* The record lists the places of witnesses like those of copies. */
+	v->nr_places = volume_nr_parts(v);
+	v->nr_witnesses = 0;
 	code_name(c, v->name);
 	code_bytes(c, v->uuid, 16);
 	code_u8(c, &v->state, VOLUME_DELETED);
@@ -366,6 +371,7 @@ static void code_profile(struct codec *c, struct machine_profile *p)
 		code_le32(c, &lost->nr);
 		code_le64(c, &lost->first);
 	}
+	code_le64(c, &p->free_bytes);
 }
 
 /* Copy @slot to @d.  Return its machine, or NULL if the slot is blank, damaged or left over. */

@@ -20,6 +20,7 @@
 #include "../../module/volume.h"
 #include "../plan/chores.h"
 #include "../plan/orders.h"
+#include "../plan/room.h"
 #include "copy.h"
 #include "store.h"
 #include "suspect.h"
@@ -160,7 +161,10 @@ static void new_copy_init(struct new_copy *n, struct pool *p, const struct pool_
 		.v = v,
 		.j.nl = p->nl,
 		.j.s = { .incompat = RAFTBLK_POOLED, .copies = v->copies },
-		.j.join = { .machine = p->self, .offers = features_of_module() },
+		.j.join = {
+			.machine = p->self, .offers = features_of_module(),
+			.witness = p->thin->witness,
+		},
 		.size = v->size,
 	};
 	n->j.group = *POOLED_GROUP(p->name, s->uuid);
@@ -201,6 +205,7 @@ static int look_at_group(struct new_copy *n, struct sight_group *g)
 		g->member[g->nr] = (struct sight_member){
 			m->id, machine_of(n, m), m->replaces,
 			raftblk_member_votes(m) ? SEEN_GOOD : SEEN_ARRIVING,
+			!raftblk_member_has_data(m),
 		};
 	}
 	return ret;
@@ -213,7 +218,19 @@ static int make_lv(struct joining *j)
 	u64 bytes = copy_bytes(max(n->size, v->wanted_size), v->log_bytes, v->extent);
 
 	j->path = n->lv.path;
+	if (j->join.witness)
+		return thin_create_log(n->p->thin, n->lv_name, v->uuid, room_of_witness(v), &n->lv);
 	return thin_create(n->p->thin, n->lv_name, v->uuid, bytes, &n->lv);
+}
+
+/* The extents may have the superblocks of an earlier log.  Old records have another UUID. */
+static int clear_log(struct joining *j, const struct device *dev)
+{
+	struct new_copy *n = new_copy_of(j);
+	int err = device_zero(dev, 0, HEAD_BYTES, NULL) ?: device_sync(dev);
+
+	return err ? fail(EXIT_ERROR, "%s: %s", j->path, strerror(-err)) :
+		     thin_finish(n->p->thin, n->v->uuid);
 }
 
 static int enter(struct joining *j)
@@ -231,7 +248,8 @@ static int lay_out(struct joining *j, const struct device *dev)
 	int ret;
 
 	req.block_size = n->v->block_size;
-	req.large = n->v->large;
+	req.witness = j->join.witness;
+	req.large = req.witness ? LARGE_TWICE : n->v->large;
 	if (req.large == LARGE_ONCE_IF_ROOM)
 		req.large = dev->rotates || n->size < ONCE_DEVICE_MIN ? LARGE_TWICE : LARGE_ONCE;
 	ret = format_layout(dev, &req, &j->s);
@@ -247,7 +265,8 @@ static int lay_out(struct joining *j, const struct device *dev)
 static int make_copy(struct new_copy *n, bool enters, bool *refused)
 {
 	const struct joining_steps steps = {
-		.make_lv = make_lv, .enter = enters ? enter : NULL, .lay_out = lay_out,
+		.make_lv = make_lv, .zero = n->j.join.witness ? clear_log : NULL,
+		.enter = enters ? enter : NULL, .lay_out = lay_out,
 	};
 	int ret = joining_make(&n->j, &steps);
 

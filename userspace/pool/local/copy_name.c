@@ -99,10 +99,16 @@ static void consider(struct search *q, const struct lv *lv)
 	text_add(q->list, sizeof(q->list), "\n  %s, %s", lv->path, describe(q, lv));
 }
 
+/* A witness's log is in no thin pool, and keeps its name. */
+static bool is_in_pool(const struct search *q, const struct lv *lv)
+{
+	return lv->thin[0] ? !strcmp(basename(lv->thin), q->thin) : was_made_so(q, lv);
+}
+
 static void search(struct search *q, bool used)
 {
 	for_each_lv(lv, q->stock)
-		if (lv->kind == LV_COPY && !strcmp(basename(lv->thin), q->thin) &&
+		if (lv->kind == LV_COPY && is_in_pool(q, lv) &&
 		    !!stock_user(q->stock, lv) == used)
 			consider(q, lv);
 }

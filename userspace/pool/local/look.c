@@ -125,7 +125,8 @@ static void look_at_group(struct sight_copy *copy, struct nl_volume *vol)
 			copy->settled = false;
 		if (g->nr < ARRAY_SIZE(g->member))
 			g->member[g->nr++] = (struct sight_member){
-				m->id, m->machine, m->replaces, pool_judge_member(vol, m)
+				m->id, m->machine, m->replaces, pool_judge_member(vol, m),
+				member_has_flag(m, RAFTBLK_MEMBER_WITNESS)
 			};
 	}
 }
@@ -160,14 +161,16 @@ static bool wants_to_lead(const struct pool *p, struct nl_volume *vol)
 	struct nl_member *self = member_self(vol);
 
 	return member_has_flag(self, RAFTBLK_MEMBER_NEW) && self->machine != p->self &&
-	       vol->quorum && vol->role != RAFTBLK_ROLE_LEADER && !vol->has.catchup;
+	       !member_has_flag(self, RAFTBLK_MEMBER_WITNESS) && vol->quorum &&
+	       vol->role != RAFTBLK_ROLE_LEADER && !vol->has.catchup;
 }
 
-static void look_at_disk(struct sight_copy *copy, const struct lv *lv)
+/* A witness's log is thick, so LVM cannot tell whether it was ever written. */
+static void look_at_disk(struct sight_copy *copy, const struct lv *lv, bool witness)
 {
 	int err = copy_read_super(lv, &(struct raftblk_super){ 0 });
 
-	copy->state = err == -ENODATA && copy_has_no_data(lv) ? COPY_BLANK : COPY_DOWN;
+	copy->state = err == -ENODATA && (witness || copy_has_no_data(lv)) ? COPY_BLANK : COPY_DOWN;
 	copy->unreadable = err == -EIO && lv->active;
 	copy->alone = copy_is_alone(lv);
 }
@@ -190,7 +193,7 @@ static void look_at_copy(struct pool *p, const u8 *uuid)
 		copy->lacks_features = s->upgraded && pooled_features(p) & ~vol->features;
 		return;
 	}
-	look_at_disk(copy, lv);
+	look_at_disk(copy, lv, s->witness);
 }
 
 static void look_at_copies(struct pool *p)
@@ -206,6 +209,8 @@ static void look_at_copies(struct pool *p)
 	if (p->thin->suspicion)
 		p->thin->read_at = 0;
 	s->knows_copies = !thin_refresh(p->thin, p->uuid, p->root->path);
+	s->witness |= p->thin->witness;
+	s->free_bytes = s->witness ? p->thin->vg.free : 0;
 	s->missing_disk = p->thin->missing_disk;
 	s->space = p->thin->space;
 	s->space_at = p->thin->read_at;

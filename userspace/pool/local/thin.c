@@ -71,6 +71,10 @@ static int take_lv(struct thin *t, const struct lv *lv)
 {
 	if (lv->kind == LV_ROOT) {
 		t->vg = lv->vg;
+		t->witness = lv->witness;
+		if (t->witness)
+			t->space.trouble = lv->vg.metadata_free < GROUP_ROOM_MIN ? THIN_CROWDED :
+										   THIN_FINE;
 	} else if (lv->kind == LV_THIN_POOL) {
 		take_pool(t, lv);
 	} else if (lv_is_thin_volume(lv) && !lv->begun) {
@@ -299,13 +303,13 @@ static int create(struct thin *t, const struct lv *lv, const struct lv *origin)
 	if (t->space.trouble == THIN_CROWDED)
 		return fail(REFUSED(NO_ROOM), "the metadata of volume group '%s' has no room for another logical "
 			    "volume", t->vg.name);
-	if (!t->name[0])
+	if (!t->name[0] && !t->witness)
 		return fail(EXIT_ERROR, "volume group '%s' has no thin pool", t->vg.name);
 	/* It would get the tag of a suspect, together with those from before the repair. */
 	if (t->old_metadata.path[0] && !t->old_metadata.noted)
 		return fail(EXIT_ERROR, "the thin pool %s was repaired, and LVM has not tagged its volumes yet",
 			    t->name);
-	ret = check_new(t, lv) ?: check_tools();
+	ret = check_new(t, lv) ?: t->witness ? EXIT_OK : check_tools();
 	if (ret)
 		return ret;
 	ret = changed(t, origin ? lv_snapshot(lv, origin) : lv_create(lv));
@@ -319,6 +323,14 @@ static int create(struct thin *t, const struct lv *lv, const struct lv *origin)
 int thin_create(struct thin *t, const char *name, const u8 *uuid, u64 bytes, struct lv *made)
 {
 	*made = describe(t, LV_COPY, name, uuid, round_up(bytes, MIB));
+	return create(t, made, NULL);
+}
+
+int thin_create_log(struct thin *t, const char *name, const u8 *uuid, u64 bytes, struct lv *made)
+{
+	/* The group has less room afterwards. */
+	t->read_at = 0;
+	*made = describe(t, LV_DRAFT, name, uuid, round_up(bytes, t->vg.extent));
 	return create(t, made, NULL);
 }
 

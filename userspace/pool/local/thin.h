@@ -16,6 +16,8 @@
  * struct thin - what LVM has for one pool
  * @pool: its UUID
  * @vg: the volume group of the root
+ * @witness: the root has the tag of a witness.  Then there is no thin pool, and the copies are thick
+ *	logical volumes with only a log
  * @thin_pool, @name: the thin pool and its VG/NAME; "" if there is none
  * @read_at: when LVM said all this; 0: it has to be asked again
  * @fresh_ms: for how long that answer serves
@@ -26,6 +28,7 @@
 struct thin {
 	u8 pool[16];
 	struct vg vg;
+	bool witness;
 	struct lv thin_pool;
 	char name[LVM_PATH];
 	u64 read_at;
@@ -68,6 +71,9 @@ int thin_activate(struct thin *t, const struct lv *lv);
 
 /* @name: "POOL-VOLUME".  @made gets the new logical volume. */
 int thin_create(struct thin *t, const char *name, const u8 *uuid, u64 bytes, struct lv *made);
+
+/* Make a witness's log as a draft, because it has old data.  thin_finish() makes it count. */
+int thin_create_log(struct thin *t, const char *name, const u8 *uuid, u64 bytes, struct lv *made);
 int thin_extend(struct thin *t, const struct lv *lv, u64 bytes);
 
 /* Tag @lv as suspect, or @t->old_metadata as noted. */

@@ -22,21 +22,23 @@ bool place_is_good(const struct sight *s, const struct place *p)
 
 enum loss volume_loss_without(const struct sight *s, const struct pool_volume *v, u32 machine)
 {
-	u32 voters = 0, running = 0;
+	bool has_data = false;
+	u32 running = 0;
 
 	if (v->state != VOLUME_READY || !volume_place(v, machine))
 		return LOSS_NONE;
-	volume_for_each_place(p, v) {
-		if (!seen_votes(p->seen))
+	volume_for_each_part(p, v) {
+		if (!seen_votes(p->seen) || p->machine == machine || !sight_hears(s, p->machine) ||
+		    (p->own != OWN_WORKS && p->own != OWN_LEADERLESS))
 			continue;
-		voters++;
-		running += p->machine != machine && sight_hears(s, p->machine) &&
-			   (p->own == OWN_WORKS || p->own == OWN_LEADERLESS);
+		running |= place_bit(v, p);
+		has_data |= !place_is_witness(v, p);
 	}
-	if (!running)
+	if (!has_data)
 		return LOSS_ALL;
 	/* The group may still count a machine that has left the record. */
-	return 2 * running > max_t(u32, voters, v->copies) ? LOSS_NONE : LOSS_MAJORITY;
+	return volume_is_majority(v, running, VOTERS_SEEN) &&
+	       volume_is_majority(v, running, VOTERS_PLANNED) ? LOSS_NONE : LOSS_MAJORITY;
 }
 
 bool snapshot_is_lost_without(const struct sight *s, const struct pool_snapshot *snap, u32 machine)
@@ -84,6 +86,8 @@ enum unfit machine_unfit(const struct sight *s, const struct catalog *c, u32 mac
 		return UNFIT_AWAY;
 	if (!m)
 		return UNFIT_UNKNOWN;
+	if (m->witness)
+		return UNFIT_KIND;
 	if (m->drained)
 		return UNFIT_DRAINED;
 	if (m->profile.usage.lacks_tools)
@@ -91,14 +95,12 @@ enum unfit machine_unfit(const struct sight *s, const struct catalog *c, u32 mac
 	return space_unfit(&m->space, bytes) ?: room_lvm_refuses(m) ? UNFIT_FULL : FIT;
 }
 
-/* A copy that was to leave, and still works, can simply stay. */
-static bool may_stay(const struct place *p)
+bool place_may_stay(const struct place *p)
 {
 	return p && !p->wanted && p->seen == SEEN_GOOD;
 }
 
-/* A machine whose copy is lost or broken keeps its place until its member is replaced. */
-static bool may_begin_again(const struct place *p)
+bool place_may_begin_again(const struct place *p)
 {
 	return !p->wanted && (p->own == OWN_NONE || (p->own == OWN_BROKEN && p->seen == SEEN_BAD));
 }
@@ -107,7 +109,7 @@ enum unfit machine_unfit_for(const struct sight *s, const struct catalog *c, u32
 			     const struct pool_volume *v)
 {
 	const struct place *p = volume_place(v, machine);
-	bool stays = may_stay(p);
+	bool stays = place_may_stay(p);
 	u64 bytes = v->used;
 	u32 nr = rebuilds(s, c, machine, &bytes);
 	enum unfit why = machine_unfit(s, c, machine, stays ? 0 : bytes);
@@ -118,7 +120,7 @@ enum unfit machine_unfit_for(const struct sight *s, const struct catalog *c, u32
 		return UNFIT_TROUBLE;
 	if (catalog_machine(c, machine)->profile.sector_size > v->block_size)
 		return UNFIT_SECTORS;
-	if (p ? !may_begin_again(p) : v->nr_places == ARRAY_SIZE(v->place))
+	if (p ? !place_may_begin_again(p) : volume_is_full(v))
 		return UNFIT_HAS_ONE;
 	return v->state == VOLUME_READY && nr >= REBUILDS_AT_ONCE ? UNFIT_BUSY : FIT;
 }
@@ -150,7 +152,7 @@ u32 machine_choose(const struct sight *s, const struct catalog *c, const struct 
 
 		if (machine_unfit_for(s, c, m->id, v))
 			continue;
-		if (may_stay(volume_place(v, m->id)))
+		if (place_may_stay(volume_place(v, m->id)))
 			return m->id;
 		/* It has failed this volume before, so it is the last resort. */
 		if (volume_place(v, m->id)) {

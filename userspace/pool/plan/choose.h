@@ -12,6 +12,7 @@ enum unfit {
 	FIT,
 	UNFIT_AWAY,
 	UNFIT_UNKNOWN,		/* its tend has not reported yet */
+	UNFIT_KIND,		/* it is a witness; see also witness_unfit() */
 	UNFIT_DRAINED,
 	UNFIT_TROUBLE,		/* see enum thin_trouble */
 	UNFIT_FULL,
@@ -45,6 +46,12 @@ bool volume_is_led(const struct sight *s, const struct pool_volume *v);
 
 /* Is the copy at @p about to be filled, or being filled? */
 bool place_is_arriving(const struct place *p);
+
+/* A copy that was to leave, and still works, can simply stay.  @p may be NULL. */
+bool place_may_stay(const struct place *p);
+
+/* A machine whose copy is lost or broken keeps its place until its member is replaced. */
+bool place_may_begin_again(const struct place *p);
 
 /* Does the copy at @p vote, work and have all data? */
 bool place_is_good(const struct sight *s, const struct place *p);

@@ -6,6 +6,7 @@
 #include "lost.h"
 #include "room.h"
 #include "snapshot.h"
+#include "witness.h"
 
 static_assert(CHORE_KINDS <= MEMORY_CHORES, "each kind has a pause of its own");
 
@@ -59,6 +60,8 @@ static void add_filling(struct list *l, enum chore_kind kind, const struct pool_
 	    !add(l, kind, v->uuid, 0))
 		return;
 	l->rebuilds += rebuilds;
+	if (l->s->witness)
+		return;
 	l->pending += max(room_of_rebuild(l->c, v, l->s->self),
 			  bytes_lacking(v, sight_copy(l->s, v->uuid)));
 	l->chores[l->nr - 1].bytes = l->pending;
@@ -75,11 +78,15 @@ static u32 member_to_drop(const struct pool_volume *v, const struct sight_group 
 	u32 voters = 0, good = 0, spare = 0;
 
 	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
-		voters += seen_votes(m->seen);
-		good += m->seen == SEEN_GOOD && volume_wants(v, m->machine);
+		voters += !m->witness && seen_votes(m->seen);
+		good += !m->witness && m->seen == SEEN_GOOD && volume_wants(v, m->machine);
 	}
 	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
 		if (volume_wants(v, m->machine) || group_replaces(g, m->id))
+			continue;
+		if (m->witness && witness_may_go(v, g, m))
+			return m->id;
+		if (m->witness)
 			continue;
 		if (!seen_votes(m->seen) || (m->seen == SEEN_BAD && voters > v->copies))
 			return m->id;
@@ -94,7 +101,7 @@ static bool all_have_room(const struct pool_volume *v, const struct sight_group 
 	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
 		const struct place *p = volume_place(v, m->machine);
 
-		if (!p || !p->has_room || m->seen != SEEN_GOOD)
+		if (!m->witness && (!p || !p->has_room || m->seen != SEEN_GOOD))
 			return false;
 	}
 	return true;
@@ -121,6 +128,8 @@ static bool needs_verify(const struct list *l, const struct sight_copy *copy, u3
 	u32 good = 0;
 
 	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
+		if (m->witness)
+			continue;
 		good += m->seen == SEEN_GOOD;
 		seen = m->id == leaving ? m->seen : seen;
 	}
@@ -166,13 +175,12 @@ bool copy_awaits_pool(const struct sight *s, const struct catalog *c, const stru
 /* Do the other machines have a majority of whole copies, as far as the catalog knows? */
 static bool others_are_good(const struct sight *s, const struct pool_volume *v)
 {
-	u32 voters = 0, good = 0;
+	u32 good = 0;
 
-	volume_for_each_place(p, v) {
-		voters += seen_votes(p->seen);
-		good += p->machine != s->self && place_is_good(s, p);
-	}
-	return 2 * good > voters;
+	volume_for_each_part(p, v)
+		if (p->machine != s->self && place_is_good(s, p))
+			good |= place_bit(v, p);
+	return volume_is_majority(v, good, VOTERS_SEEN);
 }
 
 /* The old copy goes first.  It may have blocks that the others have lost. */
@@ -258,6 +266,8 @@ static void add_for_copy(struct list *l, const struct pool_volume *v, const stru
 		return;
 	else if (may_start(l->s, copy) && (v || copy->state != COPY_BLANK))
 		add(l, CHORE_START, copy->uuid, 0);
+	else if (l->s->witness)
+		return;
 	else if (copy->state == COPY_UP && v && copy->room < v->wanted_size)
 		add(l, CHORE_EXTEND, copy->uuid, 0);
 	else if (copy->leads && copy->settled && v)
@@ -395,7 +405,7 @@ u32 chores_list(const struct sight *s, const struct catalog *c, const struct mem
 	struct list l = { .s = s, .c = c, .m = m, .chores = chores };
 
 	l.rebuilds = c ? rebuilds_begun(s, c) : 0;
-	l.pending = c ? bytes_pending(s, c, m) : 0;
+	l.pending = c && !s->witness ? bytes_pending(s, c, m) : 0;
 	for (; l.kind < CHORE_KINDS; l.kind++) {
 		if (s->knows_copies && s->set_back)
 			add(&l, CHORE_SET_BACK, no_volume, 0);
@@ -419,6 +429,8 @@ u32 chores_list(const struct sight *s, const struct catalog *c, const struct mem
 struct join_plan join_plan(const struct pool_volume *v, const struct sight_group *g, u32 self)
 {
 	const struct sight_member *own = group_member_on(g, self);
+	const struct place *place = volume_place(v, self);
+	bool witness = place && place_is_witness(v, place);
 	struct join_plan plan = { 0 };
 	u32 staying = 0;
 
@@ -429,10 +441,13 @@ struct join_plan join_plan(const struct pool_volume *v, const struct sight_group
 	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
 		const struct place *p = volume_place(v, m->machine);
 
+		/* A witness replaces only a witness, and a copy only a copy. */
+		if (m->witness != witness)
+			continue;
 		staying += seen_votes(m->seen);
 		if (seen_votes(m->seen) && !volume_wants(v, m->machine) &&
 		    !group_replaces(g, m->id) && (!plan.replaces || !p || p->seen != SEEN_GOOD))
 			plan.replaces = m->id;
 	}
-	return staying < v->copies ? (struct join_plan){ 0 } : plan;
+	return staying < (witness ? 1 : v->copies) ? (struct join_plan){ 0 } : plan;
 }

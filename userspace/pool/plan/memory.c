@@ -73,7 +73,7 @@ static void watch_volume(struct memory *m, const struct pool_volume *v, u64 reco
 	u32 nr = 0, voters = 0;
 
 	memset(r->bad, 0, sizeof(r->bad));
-	volume_for_each_place(p, v) {
+	volume_for_each_part(p, v) {
 		const struct outage *o = outage_find(&before, p->machine);
 		u64 paused_at = o && o->paused_at ? o->paused_at : now;
 
@@ -81,7 +81,7 @@ static void watch_volume(struct memory *m, const struct pool_volume *v, u64 reco
 			r->bad[nr++] = (struct outage){ p->machine, bad_since(&before, p, now), 0 };
 		else if (o && p->wanted && now < paused_at + recovered_ms)
 			r->bad[nr++] = (struct outage){ p->machine, o->since, paused_at };
-		voters += seen_votes(p->seen);
+		voters += seen_votes(p->seen) && !place_is_witness(v, p);
 	}
 	r->began_verify &= voters > v->copies;
 }

@@ -188,16 +188,15 @@ static struct place *next_to_go(const struct catalog *c, const struct sight *s,
 /* The group needs a majority of its present voters to remove one. */
 static struct obstacle check_majority(const struct sight *s, const struct pool_volume *v)
 {
-	u32 voters = 0, good = 0, bad = 0;
+	u32 good = 0, bad = 0;
 
-	volume_for_each_place(p, v) {
-		voters += seen_votes(p->seen);
+	volume_for_each_part(p, v) {
 		if (place_is_good(s, p))
-			good++;
+			good |= place_bit(v, p);
 		else if (seen_votes(p->seen))
 			bad = p->machine;
 	}
-	return 2 * good > voters ? OBSTACLE(NONE) : OBSTACLE(BAD_COPY, bad);
+	return volume_is_majority(v, good, VOTERS_SEEN) ? OBSTACLE(NONE) : OBSTACLE(BAD_COPY, bad);
 }
 
 /* This changes @v even if it meets an obstacle. */

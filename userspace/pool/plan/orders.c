@@ -6,6 +6,7 @@
 #include "orders.h"
 #include "room.h"
 #include "snapshot.h"
+#include "witness.h"
 
 static int check_name(const struct catalog *c, const char *name)
 {
@@ -50,7 +51,7 @@ static u32 choose_away(const struct catalog *c, const struct sight *s, const str
 int volume_choose_places(const struct catalog *c, const struct sight *s, struct pool_volume *v,
 			 const struct placement *where)
 {
-	u32 present = 0;
+	u32 present = 0, witness;
 
 	for (const u32 *id = where->named; id < where->named + where->nr_named; id++) {
 		if (machine_unfit_for(s, c, *id, v) && !machine_may_follow(s, c, *id, v))
@@ -66,9 +67,12 @@ int volume_choose_places(const struct catalog *c, const struct sight *s, struct 
 			return -EHOSTDOWN;
 		volume_place_add(v, machine)->wanted = true;
 	}
-	volume_for_each_place(p, v)
-		present += sight_hears(s, p->machine);
-	return 2 * present > v->copies ? 0 : -EHOSTDOWN;
+	witness = volume_needs_witness(v) ? witness_choose(s, c, v) : 0;
+	if (witness)
+		volume_part_add(v, witness, true)->wanted = true;
+	volume_for_each_part(p, v)
+		present |= sight_hears(s, p->machine) ? place_bit(v, p) : 0;
+	return volume_is_majority(v, present, VOTERS_PLANNED) ? 0 : -EHOSTDOWN;
 }
 
 int order_create(struct catalog *c, const struct sight *s, const struct pool_volume *wish,

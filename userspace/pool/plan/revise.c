@@ -6,6 +6,7 @@
 #include "revise.h"
 #include "room.h"
 #include "snapshot.h"
+#include "witness.h"
 
 #define USED_STEP	(4ULL << 20)	/* less than this, or than a sixteenth, is no news */
 
@@ -32,6 +33,7 @@ static void note_machine(struct catalog *c, const struct sight *s, const struct 
 		return;
 	own = own ?: &r->machine;
 	own->id = s->self;
+	own->witness |= s->witness;
 	if (s->knows_copies)
 		own->space = s->space;
 	else
@@ -43,6 +45,7 @@ static void note_machine(struct catalog *c, const struct sight *s, const struct 
 	own->profile.sector_size = s->sector_size;
 	strcpy(own->profile.host, s->host);
 	own->profile.usage = s->usage;
+	own->profile.free_bytes = s->free_bytes;
 	own->profile.snapshot_failed = s->now < m->snapshot_failed_until;
 	note_copies(&own->profile, s, m);
 }
@@ -58,7 +61,7 @@ static enum own own_state(const struct sight_copy *copy)
 static void note_copy(struct pool_volume *v, const struct sight *s, const struct memory *m)
 {
 	const struct sight_copy *copy = sight_copy(s, v->uuid);
-	struct place *p = copy ? volume_place_add(v, s->self) : volume_place(v, s->self);
+	struct place *p = copy ? volume_part_add(v, s->self, s->witness) : volume_place(v, s->self);
 
 	/* Without LVM it is unknown whether the copy exists, but the module does not run it. */
 	if (p && !copy && !s->knows_copies && (p->own == OWN_WORKS || p->own == OWN_LEADERLESS))
@@ -102,7 +105,7 @@ static void note_device(const struct catalog *c, struct pool_volume *v, const st
 
 static void forget_those_who_left(struct pool_volume *v, const struct sight *s)
 {
-	for (u32 i = v->nr_places; i--;)
+	for (u32 i = volume_nr_parts(v); i--;)
 		if (sight_has_left(s, v->place[i].machine))
 			volume_place_remove(v, &v->place[i]);
 	for (u32 i = v->nr_users; i--;)
@@ -117,17 +120,20 @@ static void note_members(struct pool_volume *v, const struct sight *s, const str
 {
 	const struct sight_group *g = &copy->group;
 	u64 step = max(USED_STEP, v->used / 16);
-	u32 voters = 0;
+	u32 good = 0;
 
 	for (u32 i = 0; i < g->nr; i++)
 		if (sight_machine(s, g->member[i].machine))
-			volume_place_add(v, g->member[i].machine);
-	volume_for_each_place(p, v) {
+			volume_part_add(v, g->member[i].machine, g->member[i].witness);
+	volume_for_each_part(p, v) {
 		const struct sight_member *member = group_member_on(g, p->machine);
 
 		p->seen = member ? member->seen : SEEN_ABSENT;
-		voters += p->wanted && p->seen == SEEN_GOOD;
+		good |= p->wanted && p->seen == SEEN_GOOD ? place_bit(v, p) : 0;
 	}
+	/* A witness leads only for a moment, and does not know how much room the data takes. */
+	if (s->witness)
+		return;
 	v->size = max(v->size, copy->size);
 	/* LVM's figure for a new copy may be older than its data. */
 	if (copy->used >= v->used + step ||
@@ -137,7 +143,7 @@ static void note_members(struct pool_volume *v, const struct sight *s, const str
 		v->state = VOLUME_FOUNDED;
 	/* A clone does not wait until its data has been copied to more machines. */
 	if (v->state == VOLUME_FOUNDED && copy->settled &&
-	    2 * voters > (v->nr_cloners ?: v->copies))
+	    volume_is_majority(v, good, VOTERS_FIRST))
 		v->state = VOLUME_READY;
 }
 
@@ -148,7 +154,8 @@ static bool is_given_up(const struct catalog *c, const struct sight *s, const st
 	u64 ms = memory_bad_ms(m, s, v, p);
 
 	if (p->seen == SEEN_ABSENT && p->own != OWN_WORKS && sight_hears(s, p->machine) &&
-	    (machine_unfit(s, c, p->machine, 0) || !room_for_rebuild(c, v, p->machine, 0)))
+	    ((!place_is_witness(v, p) && machine_unfit(s, c, p->machine, 0)) ||
+	     !room_for_rebuild(c, v, p->machine, 0)))
 		return true;
 	return ms && ms >= catalog_replace_after(c);
 }
@@ -182,6 +189,40 @@ static void replace(struct catalog *c, const struct sight *s, const struct memor
 	volume_place_add(v, machine)->wanted = true;
 }
 
+static u32 count_voting_copies(const struct pool_volume *v)
+{
+	u32 nr = 0;
+
+	volume_for_each_place(p, v)
+		nr += seen_votes(p->seen);
+	return nr;
+}
+
+/*
+ * A witness comes only after the second copy.  Beside one copy, it would be one more machine that
+ * each write needs.  Without another witness machine, only a witness that is drained and away goes.
+ */
+static void replace_witness(struct catalog *c, const struct sight *s, const struct memory *m,
+			    struct pool_volume *v)
+{
+	struct place *old = witness_wanted(v);
+	bool drained = old && catalog_is_drained(c, old->machine);
+	u32 machine = 0;
+
+	if (volume_needs_witness(v)) {
+		if (old && !drained && (pool_in_storm(s, c) || !is_given_up(c, s, m, v, old)))
+			return;
+		if (count_voting_copies(v) > 1)
+			machine = witness_choose(s, c, v);
+		if (!machine && !(drained && !sight_hears(s, old->machine)))
+			return;
+	}
+	if (old)
+		old->wanted = false;
+	if (machine)
+		volume_part_add(v, machine, true)->wanted = true;
+}
+
 static void revise_volume(struct catalog *c, const struct sight *s, const struct memory *m,
 			  struct pool_volume *v)
 {
@@ -193,8 +234,11 @@ static void revise_volume(struct catalog *c, const struct sight *s, const struct
 	if (!copy || !copy->leads || v->state == VOLUME_DELETED)
 		return;
 	note_members(v, s, m, copy);
-	if (v->state == VOLUME_READY)
-		replace(c, s, m, v);
+	if (v->state != VOLUME_READY)
+		return;
+	replace(c, s, m, v);
+	if (!copy->lacks_features)
+		replace_witness(c, s, m, v);
 }
 
 /* The record of a rollback may be all that says that the volume before it is deleted. */
@@ -202,7 +246,7 @@ static bool is_spent(const struct catalog *c, const struct pool_volume *v)
 {
 	if (volume_is_rollback(v) && catalog_volume(c, v->replaces))
 		return false;
-	return v->state == VOLUME_DELETED && !v->nr_places && !v->nr_users;
+	return v->state == VOLUME_DELETED && !volume_nr_parts(v) && !v->nr_users;
 }
 
 void catalog_revise(struct catalog *c, const struct sight *s, const struct memory *m)

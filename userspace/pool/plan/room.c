@@ -44,12 +44,23 @@ u64 room_of_rebuild(const struct catalog *c, const struct pool_volume *v, u32 ma
 	return frees_as_much && !may_share_blocks(c, v, machine) ? 0 : v->used;
 }
 
+/* A new log takes the room of the old one. */
+static bool room_for_witness(const struct pool_machine *m, const struct pool_volume *v)
+{
+	const struct place *p = volume_place(v, m->id);
+
+	return (p && p->own != OWN_NONE && p->own != OWN_REFUSED) ||
+	       m->profile.free_bytes >= room_of_witness(v);
+}
+
 /* A machine that has reported no thin pool fails for that reason, and not for its room. */
 bool room_for_rebuild(const struct catalog *c, const struct pool_volume *v, u32 machine,
 		      u64 pending)
 {
 	const struct pool_machine *m = catalog_machine(c, machine);
 
+	if (m && m->witness)
+		return room_for_witness(m, v);
 	return !m || !m->space.bytes ||
 	       room_fits(&m->space, room_of_rebuild(c, v, machine) + pending, ROOM_REBUILD);
 }

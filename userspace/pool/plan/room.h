@@ -68,4 +68,10 @@ static inline bool room_for_log(const struct pool_machine *m, u64 log_bytes)
 	return room_fits(&m->space, log_bytes, ROOM_LOG);
 }
 
+/* The size of a witness's logical volume: the log, and the metadata before it. */
+static inline u64 room_of_witness(const struct pool_volume *v)
+{
+	return v->log_bytes + RAFTBLK_RING_START * 512ULL;
+}
+
 #endif /* RAFTBLK_TOOL_ROOM_H */

@@ -31,6 +31,7 @@ struct sight_member {
 	u32 machine;
 	u32 replaces;
 	enum seen seen;
+	bool witness;
 };
 
 struct sight_group {
@@ -123,6 +124,8 @@ struct sight_snapshot {
  * @catalog_is_damaged: the pool has answered, but the catalog cannot be used
  * @knows_copies: LVM has answered.  Otherwise a copy or snapshot that is not listed may exist.
  *	Never on a client
+ * @witness: LVM has said that this machine is a witness.  Its copies are only logs
+ * @free_bytes: of a witness's volume group
  * @space_at: when LVM has reported @space
  */
 struct sight {
@@ -141,6 +144,8 @@ struct sight {
 	bool set_back;
 	bool catalog_is_damaged;
 	bool knows_copies;
+	bool witness;
+	u64 free_bytes;
 	enum missing_disk missing_disk;
 	struct thin_space space;
 	u64 space_at;

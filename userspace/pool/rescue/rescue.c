@@ -204,7 +204,8 @@ int rescue_record(struct pool *p, const struct find *f, const struct raftblk_con
 	describe(&v, f);
 	v.copies = rescue_copies(p, &f->super, members);
 	for (u32 i = 0; i < members->nr && v.nr_places < v.copies; i++)
-		if (raftblk_member_votes(&members->member[i]))
+		if (raftblk_member_votes(&members->member[i]) &&
+		    raftblk_member_has_data(&members->member[i]))
 			add_voter(&v, members->member[i].machine);
 	return store_change(p, enter_again, &v);
 }

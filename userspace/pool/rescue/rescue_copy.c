@@ -267,6 +267,9 @@ static int find_pool(struct nl *nl, const struct lvm_listing *s, const char *pat
 	const struct lv *thin = lv ? stock_at(s, LV_THIN_POOL, lv->thin) : NULL;
 	const struct lv *root = thin ? stock_of_pool(s, LV_ROOT, thin->pool) : NULL;
 
+	if (lv && !lv->thin[0])
+		return fail(REFUSED(UNSUPPORTED), "%s is the log of a witness, and has no data; rescue a copy on "
+			    "another machine", path);
 	if (!thin)
 		return refuse_untagged(path);
 	if (!root)

@@ -107,7 +107,10 @@ int rescue_pool(struct target *t, const struct rescue_request *q, const struct r
 	if (ret)
 		return ret;
 	root = stock_at(&s, LV_ROOT, q->path);
-	if (root && rescue_is_halfway(root, super))
+	if (root && root->witness)
+		ret = fail(REFUSED(UNSUPPORTED), "this machine is only a witness of the pool '%s', and has no data; "
+			   "rescue the pool on a machine with copies", super->name);
+	else if (root && rescue_is_halfway(root, super))
 		printf("The rescue of the pool '%s' was interrupted. This command finishes it%s.\n",
 		       super->name, q->dry_run ? ", without --dry-run" : "");
 	else if (root && !memcmp(root->pool, super->uuid, sizeof(root->pool)))

@@ -104,6 +104,34 @@ static int remove_own(const struct lvm_listing *s, const struct lv *thin)
 	return ret;
 }
 
+/* Count the logs of a witness, and refuse if one is in use. */
+static int count_logs(const struct lvm_listing *s, const struct lv *root, bool force, u32 *nr)
+{
+	int ret = EXIT_OK;
+
+	for_each_lv(lv, s) {
+		if (!lv_is_witness_log(lv, root->pool))
+			continue;
+		*nr += 1;
+		ret = ret ?: lv->active ? wipe_refuse_used(lv->path, force) : EXIT_OK;
+	}
+	return ret;
+}
+
+static int wipe_logs(const struct lvm_listing *s, const struct lv *root, const char *name,
+		     const struct wipe_request *q)
+{
+	u32 nr = 0;
+	int ret = count_logs(s, root, q->force, &nr) ?:
+		  q->confirm(FORMAT("This witness leaves the pool '%s'. Its root is removed, with the logs of "
+				    "%u volume%s.", name, nr, nr == 1 ? "" : "s"), "pool", name);
+
+	for_each_lv(lv, s)
+		if (!ret && lv_is_witness_log(lv, root->pool))
+			ret = lv_remove(LVS(lv));
+	return ret;
+}
+
 /*
  * Ask, and remove all that belongs to @root, except that itself.  This may renew @s.  During a
  * rescue, some parts have the UUID of the old pool, and some that of the new one.
@@ -167,8 +195,10 @@ static int wipe_pool_copy(const struct lvm_listing *s, const struct lv *copy, st
 static int wipe_pool(struct lvm_listing *stock, struct lv root, struct device *dev,
 		     const struct raftblk_super *s, const struct wipe_request *q)
 {
-	int ret = wipe_pool_parts(stock, &root, s, q) ?: wipe_erase(dev, s);
+	int ret = root.witness ? wipe_logs(stock, &root, s->name, q) :
+				 wipe_pool_parts(stock, &root, s, q);
 
+	ret = ret ?: wipe_erase(dev, s);
 	device_close(dev);
 	return ret ?: lv_remove(LVS(&root));
 }

@@ -60,4 +60,7 @@ void judge_before_restart(struct judge *j);
 
 void judge_room(struct judge *j, const struct pool_machine *m);
 
+/* judge_witness.c: add to the finding about a volume that is ready. */
+void judge_witness(struct finding *f);
+
 #endif /* RAFTBLK_TOOL_JUDGE_INTERNAL_H */

@@ -79,7 +79,8 @@ static void judge_away(struct judge *j, const struct sight_machine *m, bool drai
 		advise(&f, ADVICE_REMOVE_IF_GONE);
 	else if (!drained)
 		advise(&f, ADVICE_DRAIN_IF_GONE);
-	judge_replacing(&f, m, drained);
+	if (!catalog_is_witness(j->pool->catalog, m->id))
+		judge_replacing(&f, m, drained);
 	judge_emit(j, &f);
 }
 

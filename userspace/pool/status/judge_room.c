@@ -152,7 +152,7 @@ void judge_room(struct judge *j, const struct pool_machine *m)
 	judge_filling(j, m, true);
 	judge_filling(j, m, false);
 	catalog_for_each(r, j->pool->catalog, RECORD_VOLUME)
-		if (waits_for_room(j->pool->catalog, &r->volume, m))
+		if (!m->witness && waits_for_room(j->pool->catalog, &r->volume, m))
 			judge_rebuild(j, m, &r->volume);
 	judge_refusing(j, m);
 }

@@ -154,7 +154,12 @@ static void judge_deleted(struct finding *f)
 
 static bool has_majority(const struct finding *f)
 {
-	return 2 * find(f, VOTERS, RUNNING).nr > find(f, VOTERS, ~0U).nr;
+	u32 running = 0;
+
+	volume_for_each_part(p, f->volume)
+		if (seen_votes(p->seen) && RUNNING & 1U << judge_place(f->pool->sight, f->volume, p))
+			running |= place_bit(f->volume, p);
+	return volume_is_majority(f->volume, running, VOTERS_SEEN);
 }
 
 static void judge_no_leader(struct finding *f)
@@ -164,7 +169,7 @@ static void judge_no_leader(struct finding *f)
 	state_failed(f, VOTERS);
 	advise(f, ADVICE_ASK_COPY, .on = find(f, VOTERS, ~0U));
 	/* The record forgets a machine that was replaced, but the group still counts its vote. */
-	if (2 * f->volume->nr_places <= f->volume->copies)
+	if (!volume_is_majority(f->volume, (1U << volume_nr_parts(f->volume)) - 1, VOTERS_PLANNED))
 		advise(f, ADVICE_RESCUE, .on = find(f, VOTERS, RUNNING));
 }
 
@@ -383,6 +388,7 @@ static void judge_ready(struct finding *f)
 		judge_no_leader(f);
 	else
 		judge_working(f);
+	judge_witness(f);
 	f->stopped = raftblk_cause_grade(f->cause) == RAFTBLK_GRADE_STOPPED;
 	judge_local(f, copy);
 	judge_local(f, pool_device_up(f->pool, f->volume->uuid));

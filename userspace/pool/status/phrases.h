@@ -109,7 +109,15 @@
 	X(OLD_COPY_KEPT, "the old copy on {each} stays, because it may have those blocks") \
 	X(REBUILD_HELD, "the copy on {each} is not built again, because it may have those blocks") \
 	X(COPY_TO_MOVE, "the copy on {each} is to move") \
-	X(CANNOT_MOVE, ", but no other machine can take it")
+	X(CANNOT_MOVE, ", but no other machine can take it") \
+	/* its witness */ \
+	X(WITNESS_AWAY, "the witness on {hosts} is away") \
+	X(WITNESS_FAILED, "the witness on {hosts} does not work") \
+	X(WITNESS_COMING, "the witness on {hosts} is not ready yet") \
+	X(WITNESS_MISSING, "it has no witness") \
+	X(WITNESS_NO_ROOM, "{hosts} has no room for its witness, which takes {size}") \
+	X(WITNESS_SECTORS, "the sectors of {hosts} are too large for its witness") \
+	X(NEEDS_BOTH, ", so I/O needs both copies")
 
 #define POOL_ADVICE(X) \
 	/* the pool */ \
@@ -188,6 +196,8 @@
 	  "up {pool}' on {hosts}, which removes its thin pool and all else that used the disk") \
 	X(MEND_DISK, "dmesg on {hosts} names the disk; mend or replace it, or run 'raftblk " \
 	  "balance {pool} --drain {hosts}'") \
+	X(ADD_WITNESS_DISK, "add a disk to the volume group on {hosts}, with 'vgextend'") \
+	X(CHECK_WITNESS, "check the disk, the network and dmesg on {hosts}") \
 	X(FEWER_VOLUMES, "delete volumes, or let another machine join") \
 	/* a volume */ \
 	X(DELETE, "'raftblk delete {pool}/{volume}' gives it up") \

@@ -16,6 +16,7 @@ static void fill_machine(struct json_object *j, const struct report *r,
 	j_set_str(j, "hostname", noted->profile.host);
 	j_set_bool(j, "away", m->away);
 	j_set_bool(j, "drained", noted->drained);
+	j_set_bool(j, "witness", noted->witness);
 	j_set_u64(j, "copies", catalog_copies(r->pool.catalog, m->id));
 	j_set_u64(j, "size", noted->space.bytes);
 	j_set_u64(j, "used_percent", noted->space.data);
@@ -24,11 +25,14 @@ static void fill_machine(struct json_object *j, const struct report *r,
 	j_set_str(j, "error", noted->error);
 }
 
-static void fill_places(struct json_object *list, const struct report *r,
+static void fill_places(struct json_object *volume, const struct report *r,
 			const struct pool_volume *v)
 {
-	volume_for_each_place(p, v) {
-		struct json_object *j = j_append(list);
+	struct json_object *copies = j_array(volume, "places");
+	struct json_object *witnesses = j_array(volume, "witnesses");
+
+	volume_for_each_part(p, v) {
+		struct json_object *j = j_append(place_is_witness(v, p) ? witnesses : copies);
 
 		j_set_u64(j, "machine", p->machine);
 		j_set_bool(j, "wanted", volume_wants(v, p->machine));
@@ -51,7 +55,7 @@ static void fill_volume(struct json_object *j, const struct report *r, const str
 	j_set_u64(j, "copies", v->copies);
 	j_set_u64(j, "good_copies", f.good);
 	j_set_bool(j, "has_majority", 2 * f.good > v->copies);
-	fill_places(j_array(j, "places"), r, v);
+	fill_places(j, r, v);
 	attached = j_array(j, "attached");
 	for (u32 i = 0; i < v->nr_users; i++)
 		json_object_array_add(attached, json_object_new_uint64(v->user[i]));

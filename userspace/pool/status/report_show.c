@@ -26,6 +26,8 @@ static void machine_row(struct table *t, const struct report *r, const struct si
 	table_add(t, MACHINE_STATE, m->away ? "away" : "up");
 	if (m->away && m->away_ms)
 		table_add(t, MACHINE_STATE, " for %s", time_of(m->away_ms));
+	if (noted && noted->witness)
+		table_add(t, MACHINE_STATE, ", witness");
 	if (noted && noted->drained)
 		table_add(t, MACHINE_STATE, ", drained");
 	table_add(t, COPIES, "%u", catalog_copies(r->pool.catalog, m->id));
@@ -56,10 +58,11 @@ enum { VOLUME, SIZE, USED, GOOD, PLACES, ATTACHED, VOLUME_STATE };
 
 static void add_places(struct table *t, const struct report *r, const struct pool_volume *v)
 {
-	volume_for_each_place(p, v) {
+	volume_for_each_part(p, v) {
 		enum place_state state = judge_place(r->pool.sight, v, p);
 
-		table_add(t, PLACES, "%s%s", p == v->place ? "" : ", ", pool_host(&r->pool, p->machine));
+		table_add(t, PLACES, "%s%s%s", p == v->place ? "" : ", ",
+			  place_is_witness(v, p) ? "witness " : "", pool_host(&r->pool, p->machine));
 		if (state != PLACE_GOOD && (p->wanted || state != PLACE_ABSENT))
 			table_add(t, PLACES, " (%s)", report_place_name(state));
 		else if (!volume_wants(v, p->machine))

@@ -186,6 +186,12 @@ static bool join_has_to_wait(const struct raftblk_replica *rep, const struct raf
 	return false;
 }
 
+/* Of the groups that borrow or lend, only a pool's volume can have a witness. */
+static bool takes_witness(const struct raftblk_replica *rep)
+{
+	return rep->ini.borrows && rep->ini.features & RAFTBLK_FEATURE_WITNESSES;
+}
+
 /* Return 0 if the join has begun, -EAGAIN to try again later, or the reason for a refusal. */
 static int join_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
@@ -195,7 +201,8 @@ static int join_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 
 	if (!raftblk_replica_admits(rep, c->features))
 		return -EPROTONOSUPPORT;
-	if ((rep->ini.borrows || rep->ini.lends) && (c->witness || c->learner))
+	if ((rep->ini.borrows || rep->ini.lends) &&
+	    (c->learner || (c->witness && !takes_witness(rep))))
 		return -EOPNOTSUPP;
 	if (rep->ini.borrows != !!c->member.machine)
 		return -EINVAL;
@@ -309,7 +316,8 @@ static int remove_build(struct raftblk_replica *rep, struct raftblk_config *conf
 	if (is_last_voter(config, m))
 		return -EBUSY;
 	/* The group needs this copy.  The tool's census was out of date. */
-	if (votes && rep->ini.borrows && raftblk_config_data_voters(config) <= copies)
+	if (votes && raftblk_member_has_data(m) && rep->ini.borrows &&
+	    raftblk_config_data_voters(config) <= copies)
 		return -ESTALE;
 	raftblk_config_remove(config, id);
 	return votes ? vote_may_go(rep, config, id) : check_closed(rep, id);
