@@ -20,6 +20,7 @@ complete()	# complete DIR PREFIX UDEV UNITS
 		"$4/raftblk-service@.service" "$4/raftblk-failed@.service" "$4/raftblk-guard.service" \
 		"$4/raftblk-lvm@.service" "$4/raftblk-members.service" "$4/raftblk-client@.service" \
 		"$4/raftblk-tend@.service" "$4/raftblk-backup@.service" "$4/raftblk-backup@.timer" \
+		"$4/raftblk-witness-disk.service" \
 		"$4/raftblk-nvme@.service" "$2/libexec/raftblk/nvme-export" \
 		"$4/raftblk-late.service" "$4/raftblk-late@.target" "$4/raftblk-retry@.service" \
 		"$2/libexec/raftblk/late-units" "$4/raftblk-monitor.service" \

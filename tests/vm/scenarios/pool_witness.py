@@ -62,7 +62,6 @@ def witness_is_refused(lab):
     refused(n1, f'create {POOL}/x --size 8M --copies 3', 'n3 is only a witness')
     refused(n1, f'balance {POOL}/db --from n2 --to n3', 'n3 is only a witness')
     refused(n3, f'rescue {POOL}/db --yes --force', 'log of a witness')
-    refused(n3, f'rescue {POOL} --yes --force', 'only a witness')
     refused(n1, f'member remove {POOL} n3 --yes', '--drain')
 
 
@@ -105,7 +104,7 @@ def commands_work(lab):
     write(n1, device, 1, 'b')
     _pool.create(n2, 'clone', '--from', f'{POOL}/old@a', '--copies', '2')
     expect('the clone', holds(n2, attach(n2, 'clone'), 1, 'a'))
-    n1.raftblk('snapshot', 'rollback', f'{POOL}/old@a', '--yes', timeout=300)
+    n1.raftblk('snapshot', 'rollback', f'{POOL}/old@a', timeout=300)
     await_witnesses(lab, ['old', 'db', 'clone'], [3])
     expect('the data after the rollback', holds(n1, n1.status('old')['device'], 1, 'a'))
     n2.raftblk('delete', f'{POOL}/clone', '--yes', timeout=120)
@@ -120,6 +119,7 @@ def commands_work(lab):
 def witness_loses_logs(lab):
     n3 = lab.node(3)
     _pool.down(n3)
+    refused(n3, f'rescue /dev/{GROUP}/{POOL}-root --yes --force', 'only a witness')
     lost, damaged = (name for name in logical_volumes(n3) if name not in _pool.OWN)
     n3.run(f'lvremove --yes {GROUP}/{lost} && '
            f'dd if=/dev/zero of=/dev/{GROUP}/{damaged} bs=1M count=1 oflag=direct')

@@ -116,7 +116,7 @@ static bool awaits_witness(const struct pool *p, const struct pool_volume *v)
 {
 	const struct place *place = witness_wanted(v);
 
-	return place && place_is_arriving(place) && !is_postponed(p, place) &&
+	return place && place->seen != SEEN_GOOD && !is_postponed(p, place) &&
 	       place->own != OWN_REFUSED;
 }
 
