@@ -121,19 +121,20 @@ def witness_loses_logs(lab):
     _pool.down(n3)
     refused(n3, f'rescue /dev/{GROUP}/{POOL}-root --yes --force', 'only a witness')
     lost, damaged = (name for name in logical_volumes(n3) if name not in _pool.OWN)
-    n3.run(f'lvremove --yes {GROUP}/{lost} && '
+    n3.run(f'DM_DISABLE_UDEV=1 lvm lvremove --yes {GROUP}/{lost} && '
            f'dd if=/dev/zero of=/dev/{GROUP}/{damaged} bs=1M count=1 oflag=direct')
     n3.raftblk('up', POOL, check=False, timeout=300)
     _pool.start_tend(n3)
     lab.wait(lambda: all(n3.raftblk('status', f'{POOL}/{name}', check=False).rc == 0
                          for name in ('db', 'old')), 300, 'new logs', every=3)
     await_witnesses(lab, ['old', 'db'], [3])
+    expect('a log was renewed in place', 'in place of the old one' in _pool.tend_log(n3))
 
 
 def witness_gets_blank_disk(lab):
     n1, _, n3, _ = lab
     _pool.down(n3)
-    n3.run(f'vgremove --force --yes {GROUP}')
+    n3.run(f'DM_DISABLE_UDEV=1 lvm vgremove --force --yes {GROUP}')
     _shards.make_groups([n3], (), None)
     _pool.await_said(lab, n1, 'member replace')
     said = type_on(n1, f'raftblk status {POOL}', check=False).out

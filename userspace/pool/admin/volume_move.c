@@ -12,6 +12,7 @@
 #include "../plan/lost.h"
 #include "../plan/move.h"
 #include "../plan/spread.h"
+#include "../plan/witness.h"
 #include "admin.h"
 
 #define REPORT_MS	30000	/* for the machines to free an old copy, and to report a new one */
@@ -371,7 +372,8 @@ int pooled_set_copies(struct pool *p, const struct pool_volume *v, u32 copies, b
 	ret = ret ?: store_change(p, enter_order, &j);
 	if (ret)
 		return ret;
-	if (min_t(u32, copies, v->copies) <= 2 && max_t(u32, copies, v->copies) >= 2)
+	if (min_t(u32, copies, v->copies) <= 2 && max_t(u32, copies, v->copies) >= 2 &&
+	    !catalog_offers_witness(p->catalog))
 		fputs("While a volume has 2 copies, it needs both, and stands still if one is away.\n", stderr);
 	ret = finish_job(p, &j);
 	if (!ret)

@@ -384,12 +384,13 @@ int copy_join(struct pool *p, const struct pool_volume *v, bool *refused)
 
 /*
  * The catalog tells of lost blocks late, so ask the leader.  It looks at those first, and then
- * refuses this removal, because no volume has that many copies.
+ * refuses this removal, because no volume has that many copies.  It would remove a witness, which
+ * has no blocks anyway.
  */
 static int check_spared(struct new_copy *n)
 {
 	u32 old = n->j.join.replaces;
-	int err = !n->p->sight->upgraded || !old ? 0 :
+	int err = !n->p->sight->upgraded || !old || n->j.join.witness ? 0 :
 		  ask_removal(n->p->nl, &n->j.group, old, POOL_MACHINES, KEEP_BLOCKS);
 
 	return pooled_fail(n->p, n->v->name, err == -ESTALE ? 0 : err);
