@@ -26,17 +26,6 @@ static const char *state_of(const struct pool_snapshot *snap)
 	return snap->state != SNAPSHOT_GOOD ? "new" : snapshot_count(snap, TAKE_HAS) ? "ok" : "lost";
 }
 
-/* Would the volume have a majority right after a rollback? */
-static bool has_majority(const struct pool *p, const struct pool_snapshot *snap)
-{
-	const struct pool_volume *v = catalog_named(p->catalog, snap->volume);
-	u32 holders = 0;
-
-	snapshot_for_each_taker(t, snap)
-		holders += t->take == TAKE_HAS && sight_hears(p->sight, t->machine);
-	return v && snap->state == SNAPSHOT_GOOD && 2 * holders > v->copies;
-}
-
 static void add_json(struct json_object *list, const struct pool *p,
 		     const struct pool_snapshot *snap)
 {
@@ -48,7 +37,7 @@ static void add_json(struct json_object *list, const struct pool *p,
 	j_set_str(j, "state", state_of(snap));
 	j_set_u64(j, "time", snap->time / 1000000000);
 	j_set_u64(j, "size", snap->size);
-	j_set_bool(j, "has_majority", has_majority(p, snap));
+	j_set_bool(j, "has_majority", snapshot_has_majority(p->catalog, p->sight, snap));
 	machines = j_array(j, "machines");
 	snapshot_for_each_taker(t, snap)
 		if (t->take == TAKE_HAS)

@@ -44,7 +44,7 @@ def set_up(lab):
     said = _pool.create(n1, 'old', *TWO)
     expect('without a witness, create warns', 'a volume needs both' in said.err)
     _pool.join(n3, n1, '--role', 'witness')
-    said = _pool.create(n1, 'db', *TWO)
+    said = _pool.create(n1, 'db')
     expect('what create says with a witness', said.err, '')
     expect('the witness of a new volume', witnesses(n1)['db'], [3])
     _pool.create(n1, 'one', *SMALL, '--copies', '1')
@@ -59,7 +59,7 @@ def witness_is_refused(lab):
     n1, _, n3, _ = lab
     refused(n3, f'attach {POOL}/db', 'only a witness')
     refused(n1, f'create {POOL}/x --size 8M --copies 2 --on n1,n3', 'n3 is only a witness')
-    refused(n1, f'create {POOL}/x --size 8M --copies 3', 'n3 is only a witness')
+    refused(n1, f'create {POOL}/x --size 8M --copies 3', 'the pool has 2')
     refused(n1, f'balance {POOL}/db --from n2 --to n3', 'n3 is only a witness')
     refused(n3, f'rescue {POOL}/db --yes --force', 'log of a witness')
     refused(n1, f'member remove {POOL} n3 --yes', '--drain')
@@ -82,7 +82,9 @@ def each_dies(lab, oracle):
     n2.kill()
     go_on(writer)
     _pool.await_said(lab, n1, 'n2 has been away')
-    _pool.create(n1, 'late', *TWO)
+    expect('the volume has a majority',
+           [each['has_majority'] for each in _pool.catalog(n1)['volumes']], [True, True])
+    _pool.create(n1, 'late')
     comes_back(lab, n2)
     go_on(writer)
     n1.kill()
@@ -102,7 +104,7 @@ def commands_work(lab):
     write(n1, device, 1, 'a')
     n3.raftblk('snapshot', 'create', f'{POOL}/old@a', timeout=300)
     write(n1, device, 1, 'b')
-    _pool.create(n2, 'clone', '--from', f'{POOL}/old@a', '--copies', '2')
+    _pool.create(n2, 'clone', '--from', f'{POOL}/old@a')
     expect('the clone', holds(n2, attach(n2, 'clone'), 1, 'a'))
     n1.raftblk('snapshot', 'rollback', f'{POOL}/old@a', timeout=300)
     await_witnesses(lab, ['old', 'db', 'clone'], [3])
@@ -148,8 +150,7 @@ def witness_gets_blank_disk(lab):
 def third_server_comes(lab):
     n1, _, n3, n4 = lab
     _pool.join(n4, n1)
-    for name in 'db', 'old':
-        n1.raftblk('set', f'{POOL}/{name}', 'copies=3', timeout=300)
+    n1.raftblk('set', POOL, 'copies=3', '--all', timeout=300)
     n1.raftblk('balance', POOL, '--drain', 'n3', timeout=300)
     await_witnesses(lab, ['old', 'db'], [])
     n1.raftblk('member', 'remove', POOL, 'n3', '--yes', timeout=120)

@@ -122,6 +122,10 @@ int pool_refuse_old_release(const struct pool *p);
 
 /* copies.c.  Set the default for new volumes.  @all: change the other volumes too, as above */
 int pool_set_copies(struct pool *p, u32 copies, bool all, bool force, confirm_fn *confirm);
+/* The machines that are no witnesses, by the catalog as it was last read */
+u32 pool_count_servers(const struct pool *p);
+/* After a join: two servers with a witness get two copies, unless somebody has chosen a number. */
+int pool_fit_default(struct pool *p);
 /* Say which losses the pool and its volumes survive, by the catalog as it was last read. */
 void pool_tell_survival(const struct pool *p);
 

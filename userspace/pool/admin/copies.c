@@ -5,6 +5,8 @@
 
 #include "../../lib/error.h"
 #include "../local/store.h"
+#include "../plan/orders.h"
+#include "../plan/witness.h"
 #include "admin.h"
 
 #define SAFE_COPIES	3	/* the fewest with which a volume goes on without any one machine */
@@ -20,6 +22,16 @@ static u32 count_volumes(const struct catalog *c, u32 least, u32 most)
 	return nr;
 }
 
+/* A machine that has not reported yet counts as one for copies. */
+u32 pool_count_servers(const struct pool *p)
+{
+	u32 nr = 0;
+
+	sight_for_each_machine(m, p->sight)
+		nr += !catalog_is_witness(p->catalog, m->id);
+	return nr;
+}
+
 /* ---- set POOL copies=N ---- */
 
 static int enter_default(struct pool *p, void *copies)
@@ -31,13 +43,14 @@ static int enter_default(struct pool *p, void *copies)
 
 static void tell_default(const struct pool *p, u32 copies)
 {
-	u32 machines = p->sight->nr_machines;
+	u32 machines = pool_count_servers(p);
 
 	printf("new volumes of pool '%s' get %u cop%s\n", p->name, copies, copies == 1 ? "y" : "ies");
 	fflush(stdout);
 	if (copies > machines)
-		fprintf(stderr, "Warning: the pool has only %u machine%s. Until more join, a new volume needs "
-			"--copies.\n", machines, machines == 1 ? "" : "s");
+		fprintf(stderr, "Warning: the pool has only %u machine%s%s. Until more join, a new volume needs "
+			"--copies.\n", machines, machines == 1 ? "" : "s",
+			machines < p->sight->nr_machines ? " for copies" : "");
 }
 
 static void tell_others(const struct pool *p, u32 copies)
@@ -129,16 +142,53 @@ int pool_set_copies(struct pool *p, u32 copies, bool all, bool force, confirm_fn
 
 /* ---- after a join ---- */
 
+/* With two servers and a witness, no volume could get the usual number of copies. */
+static int enter_two_copies(struct pool *p, void *arg)
+{
+	(void)arg;
+	if (catalog_chosen_copies(p->catalog) || pool_count_servers(p) != 2)
+		return EXIT_OK;
+	return pool_refused(p, "", order_default_copies(p->catalog, 2));
+}
+
+int pool_fit_default(struct pool *p)
+{
+	return catalog_offers_witness(p->catalog) ? store_change(p, enter_two_copies, NULL) : EXIT_OK;
+}
+
+static void tell_survival_with_witness(const struct pool *p, u32 servers)
+{
+	u32 copies = catalog_default_copies(p->catalog), unsafe = count_volumes(p->catalog, 1, 1);
+
+	if (servers < 2) {
+		fputs("Warning: only one machine can have copies, so the pool does not survive its loss. Let a "
+		      "second server join.\n", stderr);
+		return;
+	}
+	fprintf(stderr, "A volume with 2 copies gets a witness, and then survives the loss of any one machine. "
+		"New volumes get %u cop%s.\n", copies, copies == 1 ? "y" : "ies");
+	if (unsafe)
+		fprintf(stderr, "%u volume%s only 1 copy, and stop%s with its machine.\n", unsafe,
+			unsafe == 1 ? " has" : "s have", unsafe == 1 ? "s" : "");
+	if (unsafe || copies == 1 || copies > servers)
+		fprintf(stderr, "'raftblk set %s copies=2 --all' gives 2 copies to new and old volumes.\n",
+			p->name);
+}
+
 void pool_tell_survival(const struct pool *p)
 {
 	u32 machines = p->sight->nr_machines, copies = catalog_default_copies(p->catalog);
 	u32 unsafe = count_volumes(p->catalog, 1, SAFE_COPIES - 1);
 
 	fflush(stdout);
+	if (catalog_offers_witness(p->catalog)) {
+		tell_survival_with_witness(p, pool_count_servers(p));
+		return;
+	}
 	if (machines == 2)
 		fputs("Warning: a pool of 2 machines survives the loss of neither. Its commands need both. A "
 		      "volume with 1 copy starts only if both are up, and one with 2 copies needs both all the "
-		      "time. Let a third machine join.\n", stderr);
+		      "time. Let a third machine join, if only with --role witness.\n", stderr);
 	if (machines < SAFE_COPIES)
 		return;
 	fprintf(stderr, "With %u machines, the pool goes on while %u of them %s away. A volume with 3 copies "

@@ -30,7 +30,7 @@ static void tell_up(const struct pool *p)
 int pool_welcome(struct nl *nl, const char *name)
 {
 	struct pool p;
-	int ret = pool_open(&p, nl, name) ?: pool_report(&p);
+	int ret = pool_open(&p, nl, name) ?: pool_report(&p) ?: pool_fit_default(&p);
 
 	if (!ret)
 		tell_up(&p);

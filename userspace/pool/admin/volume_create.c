@@ -25,7 +25,7 @@ struct creation {
 
 static int refuse_few(const struct pool *p, const struct pool_volume *v)
 {
-	u32 nr = p->sight->nr_machines;
+	u32 nr = pool_count_servers(p);
 
 	if (nr < v->copies)
 		return fail(REFUSED(NO_ROOM), "%s/%s needs %u machines for its copies, but the pool has %u; let more "
@@ -259,7 +259,7 @@ int pooled_make(struct pool *p, struct pool_volume *v, const struct placement *w
 	/* The catalog was read for a clone's snapshot.  For a blank volume, the change reads it. */
 	if (!v->size && pooled_settle_copies(p, v, where))
 		return EXIT_USAGE;
-	if (!v->size && p->sight->nr_machines < v->copies)
+	if (!v->size && pool_count_servers(p) < v->copies)
 		return refuse_few(p, v);
 	for (u32 attempt = 1;; attempt++) {
 		struct creation c = { v, where, *v };

@@ -4,6 +4,7 @@
 
 #include "room.h"
 #include "snapshot.h"
+#include "witness.h"
 
 /* ---- looking ---- */
 
@@ -51,6 +52,22 @@ u32 snapshot_count(const struct pool_snapshot *snap, enum take take)
 	snapshot_for_each_taker(t, snap)
 		nr += t->take == take;
 	return nr;
+}
+
+bool snapshot_has_majority(const struct catalog *c, const struct sight *s,
+			   const struct pool_snapshot *snap)
+{
+	const struct pool_volume *v = catalog_named(c, snap->volume);
+	const struct place *witness = v ? witness_wanted(v) : NULL;
+	struct pool_volume next = { .copies = v ? v->copies : 0 };
+
+	snapshot_for_each_taker(t, snap)
+		if (t->take == TAKE_HAS && sight_hears(s, t->machine))
+			volume_place_add(&next, t->machine);
+	if (witness && sight_hears(s, witness->machine) && !volume_is_full(&next))
+		volume_part_add(&next, witness->machine, true)->wanted = true;
+	return v && snap->state == SNAPSHOT_GOOD &&
+	       volume_is_majority(&next, (1U << volume_nr_parts(&next)) - 1, VOTERS_PLANNED);
 }
 
 /* A machine that is away may be dead, so it is no substitute for one that answers. */

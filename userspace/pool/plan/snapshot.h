@@ -25,6 +25,10 @@ const struct pool_snapshot *snapshot_only_on(const struct catalog *c, const stru
 
 u32 snapshot_count(const struct pool_snapshot *snap, enum take take);
 
+/* Are the machines that have @snap and answer a majority of its volume, with the witness? */
+bool snapshot_has_majority(const struct catalog *c, const struct sight *s,
+			   const struct pool_snapshot *snap);
+
 /* Why @machine takes no snapshots.  One that is drained still does. */
 enum unfit snapshot_unfit(const struct sight *s, const struct catalog *c, u32 machine);
 

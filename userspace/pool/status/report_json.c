@@ -40,6 +40,16 @@ static void fill_places(struct json_object *volume, const struct report *r,
 	}
 }
 
+static bool has_good_majority(const struct report *r, const struct pool_volume *v)
+{
+	u32 good = 0;
+
+	volume_for_each_part(p, v)
+		if (judge_place(r->pool.sight, v, p) == PLACE_GOOD)
+			good |= place_bit(v, p);
+	return v->state != VOLUME_DELETED && volume_is_majority(v, good, VOTERS_PLANNED);
+}
+
 static void fill_volume(struct json_object *j, const struct report *r, const struct pool_volume *v)
 {
 	struct finding f = judge_volume(&r->pool, v);
@@ -54,7 +64,7 @@ static void fill_volume(struct json_object *j, const struct report *r, const str
 	j_set_u64(j, "used", v->used);
 	j_set_u64(j, "copies", v->copies);
 	j_set_u64(j, "good_copies", f.good);
-	j_set_bool(j, "has_majority", 2 * f.good > v->copies);
+	j_set_bool(j, "has_majority", has_good_majority(r, v));
 	fill_places(j, r, v);
 	attached = j_array(j, "attached");
 	for (u32 i = 0; i < v->nr_users; i++)
