@@ -470,6 +470,23 @@ REPLICA_TEST(lost_removal, "no copy is removed while the others lack a block tha
 	check(!change_now(W1, &forced) && !is_member(W1, 3));
 }
 
+REPLICA_TEST(lost_removal_witness, "a witness may go although all copies lack a block")
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = 3 };
+
+	one_voter(3);
+	write_much();
+	W1->bad[LOST / 8] = true;
+	world_start(W2);
+	catches_up(W2);
+	become_copies();
+	for_each_world(w)
+		w->rep.raft.config.member[2].flags |= RAFTBLK_MEMBER_WITNESS;
+	pass(2000);
+	check(lost(W1) && lost(W2));
+	check(!change_now(W1, &c) && !is_member(W1, 3));
+}
+
 REPLICA_TEST(lost_removal_whole, "a copy may go if one that stays has all blocks")
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = 3 };

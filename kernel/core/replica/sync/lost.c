@@ -204,6 +204,9 @@ bool raftblk_lost_guards(const struct raftblk_replica *rep, u32 id)
 	if (!rep->ini.borrows || slot < 0 || is_forced_out(rep, id))
 		return false;
 	old = &c->member[slot];
+	/* A witness has no blocks. */
+	if (!raftblk_member_has_data(old))
+		return false;
 	if (rep->super.shard && raftblk_config_has_left(&rep->ini.roster.machines, old->machine))
 		return false;
 	for (m = c->member; m < c->member + c->nr; m++)
