@@ -93,7 +93,7 @@ TEST(super_pool, "super: it tells the root of a pool from its volumes")
 	CHECK(!back.pool[0] && !raftblk_super_is_pool(&back) && !raftblk_super_in_pool(&back));
 }
 
-TEST(super_pool_refused, "super: one in a pool has no keys or shards, and is no witness")
+TEST(super_pool_refused, "super: one in a pool has no keys or shards, and no root is a witness")
 {
 	struct raftblk_super s, back;
 
@@ -105,10 +105,25 @@ TEST(super_pool_refused, "super: one in a pool has no keys or shards, and is no 
 	POOL_REFUSED(true, s.copies = 3);
 	POOL_REFUSED(false, s.copies = 0);
 	POOL_REFUSED(false, s.copies = RAFTBLK_MEMBERS_LIMIT + 1);
-	POOL_REFUSED(false, s.data_sectors = 0);
+	POOL_REFUSED(true, s.data_sectors = 0);
+	POOL_REFUSED(false, s.data_sectors = 0; s.incompat &= ~RAFTBLK_FEATURE_WITNESSES);
 	POOL_REFUSED(false, s.incompat &= ~RAFTBLK_FEATURE_CLIENTS);
 	POOL_REFUSED(false, s.incompat |= RAFTBLK_FEATURE_KEYS);
 	POOL_REFUSED(false, s.incompat |= RAFTBLK_SHARDED; s.shards = s.shard = 1);
+}
+
+TEST(super_pool_witness, "super: with the feature, a pool's volume may have no data area")
+{
+	struct raftblk_super s = pooled(false), back;
+
+	s.data_start = s.data_sectors = s.vmap_start = 0;
+	CHECK_EQ(reread(&s, &back), 0);
+	CHECK(raftblk_super_in_pool(&back) && !back.data_sectors);
+	s.incompat &= ~RAFTBLK_FEATURE_WITNESSES;
+	CHECK_EQ(-reread(&s, &back), EBADMSG);
+	s = pooled(true);
+	s.data_start = s.data_sectors = s.vmap_start = 0;
+	CHECK_EQ(-reread(&s, &back), EBADMSG);
 }
 
 TEST(super_move, "super: a new address changes nothing else, not even unknown fields")

@@ -476,3 +476,64 @@ REPLICA_TEST(pool_fenced_gets, "the leader reads nothing for the member of a fen
 	world_release(W2);
 	ended(hung, 0);
 }
+
+/* ---- witnesses ---- */
+
+/* Ask W1 to let the witness W3 join.  It runs on @machine, or 0 in a group that does not borrow. */
+static int witness_asks(u32 machine)
+{
+	static struct raftblk_change c;
+
+	c = (struct raftblk_change){
+		.kind = RAFTBLK_CHANGE_JOIN, .witness = true, .features = RAFTBLK_FEATURES,
+		.member = { .addr.family = 4, .machine = machine },
+	};
+	memset(c.member.incarnation, 3, sizeof(c.member.incarnation));
+	return change_now(W1, &c);
+}
+
+REPLICA_TEST(pool_witness_feature, "a witness joins a pool's volume only with the feature")
+{
+	start_upgraded(2, RAFTBLK_POOLED_FEATURES & ~RAFTBLK_FEATURE_WITNESSES);
+	W1->rep.ini.borrows = true;
+	check(witness_asks(3) == -EOPNOTSUPP);
+	upgrade_all(RAFTBLK_POOLED_FEATURES);
+	check(!witness_asks(3) && !raftblk_member_has_data(&W1->rep.raft.config.member[2]));
+}
+
+REPLICA_TEST(pool_witness_root, "no witness joins a root, although that has the feature")
+{
+	start_upgraded(2, RAFTBLK_POOLED_FEATURES);
+	W1->rep.ini.lends = true;
+	check(witness_asks(0) == -EOPNOTSUPP && W1->rep.raft.config.nr == 2);
+}
+
+REPLICA_TEST(pool_witness_shard, "no witness joins a shard")
+{
+	start_upgraded(2, RAFTBLK_SHARD_FEATURES);
+	W1->rep.ini.borrows = true;
+	W1->rep.ini.shard = W1->rep.super.shard = 1;
+	check(witness_asks(3) == -EOPNOTSUPP && W1->rep.raft.config.nr == 2);
+}
+
+REPLICA_TEST(pool_witness_goes, "a witness leaves without a spare copy, and is no spare itself")
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = 2 };
+
+	start_copies(2);
+	check(!witness_asks(3));
+	world_make(3, 2);
+	W3->super.incompat = W1->super.incompat;
+	W3->super.copies = 2;
+	W3->super.data_sectors = 0;
+	W3->ckpt[0].applied.config = W1->rep.raft.config;
+	W3->ckpt[0].applied.config.index = 0;
+	world_start(W3);
+	for_each_world(w)
+		root_says(w, false);
+	pass(2000);
+	check(raftblk_config_votes(&W1->rep.raft.config, 3));
+	check(change_now(W1, &c) == -ESTALE);
+	c.to = 3;
+	check(!change_now(W1, &c) && W1->rep.raft.config.nr == 2);
+}
