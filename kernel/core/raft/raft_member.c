@@ -321,7 +321,22 @@ static bool raft_may_replace(struct raft *r, u64 now, const struct raftblk_membe
 	return raftblk_config_quorum_new(&r->incoming, mask);
 }
 
-/* Return a learner that is ready for its promotion or for replacing a member, or NULL. */
+/*
+ * Is @m to replace this leader, so that another member has to carry out the change?  Only if there
+ * is no other voter with data, this leader begins the change itself.  It then hands leadership over
+ * when the joint configuration is committed.
+ */
+static bool raft_needs_successor(const struct raft *r, const struct raftblk_member *m)
+{
+	return m->replaces == r->id &&
+	       (raft_is_witness(r) || raftblk_config_data_voters(&r->config) > 1);
+}
+
+/*
+ * Return a learner that is ready for its promotion or for replacing a member, or NULL.  A learner
+ * that waits for a successor must not hold up the others.  Beside a witness, the only other voter
+ * with data may be dead, and then one of the other learners has to become that successor.
+ */
 static const struct raftblk_member *raft_ready_learner(struct raft *r, u64 now)
 {
 	u32 i;
@@ -331,7 +346,8 @@ static const struct raftblk_member *raft_ready_learner(struct raft *r, u64 now)
 
 		if (((m->flags & RAFTBLK_MEMBER_PROMOTE) || m->replaces) &&
 		    !raftblk_member_votes(m) && raft_is_ready(r, &r->peer[i], now) &&
-		    (!m->replaces || raft_may_replace(r, now, m)))
+		    (!m->replaces || raft_may_replace(r, now, m)) &&
+		    (!raft_needs_successor(r, m) || raft_successor(r, now)))
 			return m;
 	}
 	return NULL;
@@ -379,13 +395,7 @@ void raft_config_step(struct raft *r, u64 now)
 		return;
 	}
 	m = raft_ready_learner(r, now);
-	if (m && m->replaces == r->id &&
-	    (raft_is_witness(r) || raftblk_config_data_voters(&r->config) > 1)) {
-		/*
-		 * This leader is to be replaced, so let another one carry out the change.  Only if
-		 * there is no other voter with data, this leader begins the change itself.  It
-		 * hands leadership over when the joint configuration is committed.
-		 */
+	if (m && raft_needs_successor(r, m)) {
 		raft_step_aside(r, now);
 	} else if (m) {
 		r->incoming = r->config;
