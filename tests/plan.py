@@ -137,7 +137,9 @@ CI = Suite(
      sim('ambush', 'ambush SEEDS=60'),
      sim('shards', 'shards SEEDS=100'),
      sim('pool', 'pool SEEDS=100'),
+     sim('pool-witness', 'pool-witness SEEDS=60'),
      sim('snapshots', 'snapshots SEEDS=200'),
+     sim('snapshots-witness', 'snapshots-witness SEEDS=60'),
      sim('backup', 'backup SEEDS=50'),
      make('tend', 'tend', f'JOBS={JOBS} run directed planted')],
     leaves='most scenarios, upgrades, the debug kernel, other kernels and long simulations to '
@@ -217,6 +219,8 @@ ALL = Suite('all', [
     *in_parts('sim', 'run', 20000),
     *in_parts('sim-shards', 'shards', 10000),
     *in_parts('sim-pool', 'pool', 20000),
+    *in_parts('sim-pool-witness', 'pool-witness', 20000),
     *in_parts('sim-snapshots', 'snapshots', 20000),
+    *in_parts('sim-snapshots-witness', 'snapshots-witness', 20000),
     *in_parts('sim-backup', 'backup', 20000),
     make('tend', 'tend', f'JOBS={JOBS} run directed planted SEEDS=20000 DIRECTED_SEEDS=500')])

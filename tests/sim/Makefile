@@ -16,8 +16,10 @@
 #   make shards-planted          only the planted faults that need shards
 #   make pool [SEEDS=N] [SEED=n]  a pool with two volumes
 #   make pool-asan [SEEDS=N]     the same with address and undefined-behaviour checks
+#   make pool-witness [SEEDS=N] [SEED=n]  the same as pool, with two copies and a witness
 #   make snapshots [SEEDS=N] [SEED=n]  short runs of a pool, with snapshots and clones
 #   make snapshots-asan [SEEDS=N]  the same with address and undefined-behaviour checks
+#   make snapshots-witness [SEEDS=N] [SEED=n]  the same as snapshots, with a witness
 #   make backup [SEEDS=N] [SEED=n]  short runs with chains of backups
 #   make replay                  seeds have the same trace alone as together
 #   make planted                 plant faults in the core, one at a time: each has to be found
@@ -67,7 +69,7 @@ many = --seeds $(SEEDS) -j $(JOBS) --trace-dir $(out)
 
 .PHONY: all build run asan ambush takeover lagging keys once adopt planted clean
 .PHONY: shards shards-asan shards-measure shards-planted pool pool-asan snapshots snapshots-asan
-.PHONY: backup replay
+.PHONY: backup replay pool-witness snapshots-witness
 all: build
 
 build: $(out)/raftblk-sim $(out)/plants-fit
@@ -108,6 +110,9 @@ $(eval $(call variant,asan/,$(ASAN)))
 
 run shards pool snapshots backup: build
 	$(out)/raftblk-sim $(addprefix --,$(filter-out run,$@)) $(if $(SEED),--trace --seed $(SEED),$(many))
+
+pool-witness snapshots-witness: build
+	$(out)/raftblk-sim --$(subst -, --,$@) $(if $(SEED),--trace --seed $(SEED),$(many))
 
 asan shards-asan pool-asan snapshots-asan: $(out)/asan/raftblk-sim
 	$< $(patsubst %-asan,--%,$(filter-out asan,$@)) $(many)

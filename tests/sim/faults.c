@@ -476,7 +476,7 @@ void faults_catchup(struct node *n)
 static void relay_change(struct event *ev)
 {
 	struct node *n = ev->arg;
-	struct node *leader = the_leader();
+	struct node *leader = leader_of(n->group);
 
 	if (sim.healing)
 		return;
@@ -493,7 +493,10 @@ static void fault_relay(void)
 {
 	struct node *n = random_node(true);
 
-	if (!n || node_is_witness(n) || n == the_leader() || set_back_spares(n))
+	/* In a pool, only the copy of one volume may be away. */
+	if (n && sim.set.volumes)
+		n = member_at(some_volume(), n->slot);
+	if (!n || !n->up || node_is_witness(n) || n == leader_of(n->group) || set_back_spares(n))
 		return;
 	COUNT(relays);
 	node_power_cut(n);

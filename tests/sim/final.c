@@ -172,7 +172,7 @@ static bool open_somewhere(void)
 		next_try = sim.now + ELECTION;
 		do {
 			owner = &node[rnd(sim.set.nodes + sim.set.clients)];
-		} while (!node_counts(owner) || node_is_witness(owner));
+		} while (!node_counts(owner) || machine_is_witness(owner));
 		user_open(owner);
 		node_run(owner);
 		if (!sim_step_until(open_ended))
@@ -314,7 +314,7 @@ static void read_everywhere(void)
 	must(sim_step_until(readers_are_back), "a client does not find its volume");
 	do {
 		for_each_machine(n)
-			if (node_counts(n) && !node_is_witness(n))
+			if (node_counts(n) && !machine_is_witness(n))
 				read_all(n);
 		must(sim_step_until(no_requests), "reads do not end");
 		nr = lost_overwrite(owner);

@@ -110,10 +110,11 @@ struct raftblk_member node_describe(const struct node *n, u32 id)
 	return m;
 }
 
-/* The copies of each shard begin one machine further on. */
+/* The copies of each shard begin one machine further on.  A pool's witnesses join later. */
 static void group_format(u32 group)
 {
 	u32 nr = group ? sim.set.copies : sim.set.initial;
+	u32 machines = group && sim.set.witness ? data_machines() : sim.set.initial;
 	struct raftblk_config c = {
 		.nr = nr,
 		.next_id = nr + 1,
@@ -121,9 +122,9 @@ static void group_format(u32 group)
 	};
 
 	for (u32 i = 0; i < nr; i++)
-		c.member[i] = node_describe(member_at(group, (group + i) % sim.set.initial), i + 1);
+		c.member[i] = node_describe(member_at(group, (group + i) % machines), i + 1);
 	for (u32 i = 0; i < nr; i++)
-		node_format(member_at(group, (group + i) % sim.set.initial), i + 1, &c,
+		node_format(member_at(group, (group + i) % machines), i + 1, &c,
 			    sim.set.volume_sectors);
 }
 
@@ -547,7 +548,8 @@ void node_boot(struct node *n)
 		m->news = 0;
 		m->roster.version = 0;
 		for_each_borrower(g) {
-			initiator_at(g, n->slot)->exists = sim.set.shards || !member_at(g, n->slot)->exists;
+			initiator_at(g, n->slot)->exists = !machine_is_witness(n) &&
+				(sim.set.shards || !member_at(g, n->slot)->exists);
 			initiator_at(g, n->slot)->id = n->id + (n->is_client ? 0 : RAFTBLK_MACHINE_IDS);
 		}
 	}

@@ -118,7 +118,7 @@ static const struct flag {
 	{ "snapshots", &sim.snapshots, true, "short runs of a pool, with snapshots and clones" },
 	{ "backup", &sim.backup, false, "backups are taken; only with this option" },
 	{ "clients", &sim.clients, true, "some machines are clients" },
-	{ "witness", &sim.witness, true, "one member is a witness" },
+	{ "witness", &sim.witness, true, "one member is a witness; in a pool, one of each volume" },
 	{ "shared", &sim.shared, true, "several machines write" },
 	{ "cache", &sim.cache, true, "the volume has a write cache" },
 	{ "no-cache", &sim.no_cache, true, "it has none" },
@@ -443,7 +443,7 @@ int main(int argc, char **argv)
 		}
 	}
 	sim.pool |= sim.snapshots;
-	if (optind < argc || from > to || sim.shards + sim.witness + sim.pool > 1 || !workers ||
+	if (optind < argc || from > to || (sim.shards && (sim.witness || sim.pool)) || !workers ||
 	    workers > 15)
 		return usage();
 	shared = mmap(NULL, sizeof(*shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,

@@ -269,7 +269,7 @@ static struct node *last_complete(u32 group)
 	struct node *n, *last = NULL;
 
 	for_each_member(n, group) {
-		if (!n->exists || n->incomplete)
+		if (!n->exists || n->incomplete || node_is_witness(n))
 			continue;
 		if (last)
 			return NULL;
@@ -325,7 +325,7 @@ static void lse_try(struct event *ev)
 		lose_block(last_complete(n->group), block);
 	}
 	for (; block < blocks; block++) {
-		if (n->exists && block % sim.set.nodes == n->slot)
+		if (n->exists && !node_is_witness(n) && block % sim.set.nodes == n->slot)
 			lose_block(n, block);
 		if (chance(700))
 			return;

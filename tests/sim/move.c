@@ -138,7 +138,7 @@ static struct node *other_user(const struct node *n)
 	struct node *m;
 
 	for_each_machine(m)
-		if (m != n && node_counts(m) && chance(500))
+		if (m != n && node_counts(m) && !machine_is_witness(m) && chance(500))
 			return m;
 	return NULL;
 }
@@ -184,7 +184,7 @@ void move_try(struct node *n)
 	rival = what == 1 && n->opens && !writers_shared_since(group) ? other : NULL;
 	user_works(NULL);
 	if (what)
-		copy_is_replaced(copy, what == 2 && sim.set.copies >= 3);
+		copy_is_replaced(copy, what == 2 && pool_spares_copy(group));
 	else
 		disk_fails(copy);
 	sim_pass(3 * ELECTION);
@@ -196,6 +196,6 @@ void move_try(struct node *n)
 		user_await(rival);
 	if (n->fenced || (what != 1 && !n->opens))
 		sim_fail("node %u has lost its right with its copy", n->id);
-	if (!what && sim.set.copies >= 3 && chance(300))
+	if (!what && pool_spares_copy(group) && chance(300))
 		near_copy_fails(n, copy);
 }

@@ -21,6 +21,9 @@ void pool_attach(struct node *n, u32 group)
 	struct node *old = front_of(n), *client = initiator_at(group, n->slot);
 	struct node *copy = member_at(group, n->slot), *front = n;
 
+	/* Nobody attaches a volume on a witness machine.  Its program uses the root. */
+	if (group && machine_is_witness(n))
+		return;
 	if (group)
 		front = copy_serves(copy) && chance(client->up ? 500 : 900) ? copy : client;
 	if (front == old || front->stopping || front->paused)
@@ -55,7 +58,8 @@ void pool_attach_all(u32 group)
 		}
 	/* A client learns from a view that the volume has grown. */
 	for_each_machine(n)
-		AWAIT(!node_counts(n) || ini_of(front_of(n))->size == grow_size_at(group, NEVER),
+		AWAIT(!node_counts(n) || machine_is_witness(n) ||
+		      ini_of(front_of(n))->size == grow_size_at(group, NEVER),
 		      "learning the size");
 }
 
@@ -126,13 +130,26 @@ bool pool_is_whole(u32 group)
 	return true;
 }
 
+bool pool_spares_copy(u32 group)
+{
+	const struct node *n, *leader = leader_of(group);
+	u32 voters = 0;
+
+	if (!sim.set.witness)
+		return sim.set.copies >= 3;
+	for_each_member(n, group)
+		voters += leader && node_counts(n) &&
+			  raftblk_config_votes(raft_config_committed(&leader->rep.raft), n->id);
+	return voters >= 3;
+}
+
 static struct node *some_user(const struct node *but)
 {
 	struct node *n;
 
 	do
 		n = &node[rnd(sim.set.nodes + sim.set.clients)];
-	while (n == but || !node_counts(n));
+	while (n == but || !node_counts(n) || machine_is_witness(n));
 	return n;
 }
 
@@ -205,7 +222,9 @@ void pool_try(u32 group)
 	u32 what = rnd(100);
 
 	pool_attach_all(group);
-	if (what < 20 && pool_is_whole(group))
+	if (sim.set.witness && chance(500))
+		witness_try(group);
+	else if (what < 20 && pool_is_whole(group))
 		read_wakes(n);
 	else if (what < 35 && pool_is_whole(group))
 		idle_writer_wakes(n);

@@ -158,7 +158,7 @@ static void vain_open(void)
 	struct node *other = random_machine(), *n;
 	u32 group = data_group();
 
-	if (!other || other == user || !node_counts(other))
+	if (!other || other == user || !node_counts(other) || machine_is_witness(other))
 		return;
 	COUNT(vain_opens);
 	if (!user->opens)
@@ -199,7 +199,7 @@ void progress_run(void)
 
 	user = random_machine();
 	if (!(sim.progress || chance(sim.set.volumes ? 200 : 500)) ||
-	    !user || !node_counts(user) || node_is_witness(user) ||
+	    !user || !node_counts(user) || machine_is_witness(user) ||
 	    (!user->is_client && (!may_lead(user) || node_is_leaving(user))) ||
 	    sim.set.params.io_timeout_ns || sim.set.twin)
 		return;

@@ -207,6 +207,16 @@ static void setup_witness(struct setup *s)
 	COUNT(witness_seeds);
 }
 
+/* Two copies and a witness.  In some runs, either kind has a spare machine to move to. */
+static void setup_pool_witness(struct setup *s)
+{
+	s->witness = true;
+	s->nodes = s->initial = ONE_OF(3, 3, 3, 4, 4, 5);
+	s->spare_witness = s->nodes > 3 && chance(s->nodes == 5 ? 800 : 200);
+	s->copies = 2;
+	COUNT(witness_seeds);
+}
+
 /* Rings may have different sizes. */
 static void setup_rings(struct setup *s)
 {
@@ -238,7 +248,7 @@ static bool with_members(void)
 static bool with_lse(const struct setup *s)
 {
 	return (sim.lse || share(5, 1) || (s->copies > 1 && chance(150))) && s->lags && s->nodes > 1 &&
-	       !s->members && !s->roles && !s->witness && !s->blank;
+	       !s->members && !s->roles && (!s->witness || s->volumes) && !s->blank;
 }
 
 /*
@@ -470,7 +480,7 @@ void setup_choose(struct setup *s)
 	if (s->volumes)
 		setup_pool(s);
 	if (with_witness())
-		setup_witness(s);
+		s->volumes ? setup_pool_witness(s) : setup_witness(s);
 	if (with_members())
 		setup_members(s);
 	setup_replica(s);

@@ -102,6 +102,8 @@ u32 pairs_print(const struct counters *sum);
 	X(long_absences) X(catchup_faults) X(last_complete) \
 	X(witness_seeds) X(witness_leads) X(witness_hands_over) X(witness_boundaries) \
 	X(resizes) X(grows) X(resize_small) X(resize_away) X(resize_behind) X(resize_shrinks) \
+	X(witnesses_dropped) X(copies_dropped) X(witness_survivals) X(witness_relays) \
+	X(witness_renewals) \
 	X(witness_forgets) X(witness_waits) X(relays) X(helped) X(stranded) X(scars) X(scars_judged) \
 	X(flushes_stuck) X(logs_full) X(rounds) X(old_rotten) X(slots_lost) X(supers_lost) X(bad_blocks) X(reads_broken) X(looks) X(repairs) X(repair_writes_failed) X(repairs_failed) \
 	X(last_copies_bad) X(blocks_lost) X(reads_lost) X(lost_rewritten) X(moves_forced) \
@@ -143,7 +145,9 @@ u32 pairs_print(const struct counters *sum);
 	"log_pauses log_pauses_quiet log_pauses_expired calm_writes_paused snapshots_asked " \
 	"snapshots_made snapshots_of_two images_counted images_refused clones_of_one " \
 	"clones_of_two clones_of_three backups_full backups_of_changes backups_refused " \
-	"backup_spared backup_mended device_moves writers_moved rights_inherited reads_of_own_copy"
+	"backup_spared backup_mended device_moves writers_moved rights_inherited " \
+	"reads_of_own_copy witnesses_dropped copies_dropped witness_survivals witness_relays " \
+	"witness_renewals"
 
 struct counters {
 #define X(name) u64 name;
@@ -196,7 +200,8 @@ struct setup {
 	bool members;		/* members are removed and replaced, and join again */
 	bool resizes;		/* the volume grows */
 	bool throttle;		/* clients wait for lagging members */
-	bool witness;		/* the last machine has no data area */
+	bool witness;		/* the last machine has no data area, except in a pool's root */
+	bool spare_witness;	/* in a pool, the machine before it has none either */
 	bool lse;		/* blocks of data areas become unreadable */
 	bool full_logs;		/* flushes take so long that logs fill up, then all crash */
 	bool rounds;		/* several events happen before the worker runs */
@@ -640,10 +645,21 @@ static inline u32 some_volume(void)
 	return sim.set.volumes ? rnd_range(1, sim.set.volumes) : 0;
 }
 
-/* A witness votes and has no data area. */
+/* The machines with data come first. */
+static inline u32 data_machines(void)
+{
+	return sim.set.nodes - sim.set.witness - sim.set.spare_witness;
+}
+
+static inline bool machine_is_witness(const struct node *n)
+{
+	return n->slot >= data_machines() && n->slot < sim.set.nodes;
+}
+
+/* A witness votes and has no data area.  In the root of a pool, its machine is a full member. */
 static inline bool node_is_witness(const struct node *n)
 {
-	return sim.set.witness && n->slot == sim.set.nodes - 1;
+	return machine_is_witness(n) && (n->group || !sim.set.volumes);
 }
 
 void machines_make(void);
@@ -873,6 +889,8 @@ void tool_fill(u32 group, u32 taken);
 void tool_share(bool shared);
 void tool_cache_on(void);
 void tool_add_client(struct node *n);
+/* Let @n join its group.  @replaces: 0, or the id of a member */
+void tool_join(struct node *n, u32 replaces);
 void tool_remove(struct node *n);
 /* The same for a client, in two steps; the tool fences first. */
 void tool_remove_unfenced(struct node *n);
@@ -906,9 +924,15 @@ bool pool_shuts_out(const struct node *via);
 /* Has a member of @group started since then?  Its root may have forgotten a removal. */
 bool pool_has_started(u32 group, u64 since);
 bool pool_is_whole(u32 group);
+/* Can @group go on without any one of its copies? */
+bool pool_spares_copy(u32 group);
 /* For the end phase: all programs use @group; quiet and fences of that group are tried. */
 void pool_attach_all(u32 group);
 void pool_try(u32 group);
+
+/* ---- witness.c: directed tests of a pool's volume with a witness ---- */
+
+void witness_try(u32 group);
 
 /* ---- image.c: copies of a member's disk ---- */
 

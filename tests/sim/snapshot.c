@@ -157,7 +157,7 @@ static u32 takers_tell(struct shot *shot)
 	u32 nr = 0;
 
 	for_each_member(n, shot->group) {
-		if (!n->up)
+		if (!n->up || node_is_witness(n))
 			continue;
 		nr++;
 		if (chance(50))
@@ -214,7 +214,7 @@ static void shot_has_end(struct shot *shot, const struct node *leader, struct ra
 	for (struct image *im = shot->images; im; im = im->next)
 		image_judge(im, shot);
 	for_each_member(n, shot->group) {
-		if (!n->exists)
+		if (!n->exists || node_is_witness(n))
 			continue;
 		if (chance(50) || (n->dur_last == end.index && n->dur_term[end.index] != end.term))
 			shot_add(shot, n);
@@ -365,7 +365,7 @@ void snapshots_setup(struct setup *s)
 	s->extent_sectors = min(s->extent_sectors, 64U);
 	if (chance(120))
 		setup_calm(s);
-	else if (s->copies == 3 && chance(80))
+	else if ((s->copies == 3 || s->witness) && chance(80))
 		setup_straggler(s);
 	/* A clone may have the only copy of a block that cannot be read. */
 	s->founds = !s->calm && !s->lse && chance(300);

@@ -246,18 +246,36 @@ static void client_remove(struct node *n)
 
 /* ---- copies, machines and size ---- */
 
-/* The copy of @shard on a machine of the root that has one, or that has none. */
-static struct node *copy_any(u32 shard, bool exists)
+static bool is_place(const struct node *n, bool exists, bool witness)
+{
+	return !machine_of(n)->leaving && n->exists == exists && node_is_witness(n) == witness;
+}
+
+static bool has_place(u32 group, bool exists, bool witness)
+{
+	const struct node *n;
+
+	for_each_member(n, group)
+		if (is_place(n, exists, witness))
+			return true;
+	return false;
+}
+
+/* The copy or the witness of @group on a machine of the root that has one, or that has none. */
+static struct node *place_any(u32 group, bool exists, bool witness)
 {
 	struct node *n;
 
 	do
-		n = member_at(shard, rnd(sim.set.nodes));
-	while (machine_of(n)->leaving || n->exists != exists);
+		n = member_at(group, rnd(sim.set.nodes));
+	while (!is_place(n, exists, witness));
 	return n;
 }
 
-static void join(struct node *n, u32 replaces)
+#define copy_any(group, exists)		place_any(group, exists, false)
+#define witness_any(group, exists)	place_any(group, exists, true)
+
+void tool_join(struct node *n, u32 replaces)
 {
 	for (u64 since = sim.now; !n->exists; tool_pass(ELECTION / 4)) {
 		struct raftblk_change c = ask_to_join(n, replaces, false);
@@ -285,10 +303,10 @@ static void give_up_blocks(struct node *old)
 
 static void replace(struct node *old)
 {
-	struct node *new = copy_any(old->group, false);
+	struct node *new = place_any(old->group, false, node_is_witness(old));
 
 	trace("tool: moves shard %u from machine %u to %u", old->group, old->slot, new->slot);
-	join(new, old->id);
+	tool_join(new, old->id);
 	if (sim.set.lse)
 		give_up_blocks(old);
 	AWAIT(check_has_left(old->group, old->id), "the move of a copy");
@@ -303,19 +321,55 @@ bool tool_replace(struct node *old)
 	for_each_member(n, old->group) {
 		if (!node_counts(root_of(n)) || machine_of(n)->leaving)
 			return false;
-		room |= !n->exists;
+		room |= !n->exists && !node_is_witness(n);
 	}
 	if (room)
 		replace(old);
 	return room;
 }
 
-static void move(struct node *old)
+static void copy_free(struct node *old)
 {
-	replace(old);
 	for (u32 i = 0; i < 10 && move_is_awaited(old); i++)
 		tool_pass(ELECTION);
 	node_wipe(old);
+}
+
+/* Remove @old without a successor.  The volume is to have @copies.  Return false if refused. */
+static bool drop(struct node *old, u32 copies)
+{
+	struct raftblk_change c = CHANGE(REMOVE, .to = old->id, .copies = copies);
+
+	trace("tool: removes node %u of volume %u", old->id, old->group);
+	for (u64 since = sim.now; !check_has_left(old->group, old->id); tool_pass(ELECTION / 4)) {
+		int err = ask_once(old->group, &c, NULL);
+
+		/* The other copy may have no vote yet, or may lack blocks. */
+		if (!node_is_witness(old) && (err == -ESTALE || err == -EBUSY || err == -ENODATA))
+			return false;
+		if (err && err != -ENOENT && err != -EALREADY && !may_pass(&c, err))
+			sim_fail("the removal of node %u/%u ends with %d", old->group, old->id, err);
+		tool_step(since, "a removal");
+	}
+	node_is_witness(old) ? COUNT(witnesses_dropped) : COUNT(copies_dropped);
+	copy_free(old);
+	return true;
+}
+
+static void move(struct node *old)
+{
+	if (node_is_witness(old) && !has_place(old->group, false, true)) {
+		drop(old, sim.set.copies);
+		return;
+	}
+	replace(old);
+	copy_free(old);
+}
+
+static void witness_add(u32 group)
+{
+	if (!has_place(group, true, true) && has_place(group, false, true))
+		tool_join(witness_any(group, false), 0);
 }
 
 static void drain(struct node *n)
@@ -325,11 +379,17 @@ static void drain(struct node *n)
 			move(member_at(g, n->slot));
 }
 
+/* With a witness, the copy on a machine that is removed may be the only one with some writes. */
+static bool may_replace_later(const struct node *n)
+{
+	return sim.set.copies >= 3 || machine_is_witness(n);
+}
+
 /* The machine goes on trying, until it joins again.  A pool may replace its copies afterwards. */
 static void member_remove(struct node *n)
 {
 	trace("tool: removes node %u", n->id);
-	if (!sim.set.volumes || sim.set.copies < 3 || chance(500))
+	if (!sim.set.volumes || !may_replace_later(n) || chance(500))
 		drain(n);
 	machine_of(n)->leaving = true;
 	keep_in_the_dark(n);
@@ -350,7 +410,7 @@ static void member_add(struct node *n)
 	for_each_with(w, n)
 		w->exists = false;
 	*machine_of(n) = (struct machine){};
-	join(n, 0);
+	tool_join(n, 0);
 }
 
 static void resize(u64 sectors)
@@ -383,6 +443,10 @@ void tool_create(void)
 	for_each_machine(n)
 		if (n->is_client && sim.set.features && !sim.set.hasty)
 			tool_add_client(n);
+	/* The other witnesses join while the faults last. */
+	for_each_borrower(g)
+		if (sim.set.witness && chance(850))
+			witness_add(g);
 }
 
 /* A machine may leave with the only readable copy of a block. */
@@ -417,6 +481,57 @@ static void act_on_shards(struct node *n)
 		move(copy_any(rnd_range(1, sim.set.shards), true));
 }
 
+/* A volume gets a third copy and loses its witness, and then goes back to two copies. */
+static void third_copy(u32 group)
+{
+	tool_join(copy_any(group, false), 0);
+	if (chance(700))
+		drop(witness_any(group, true), 3);
+	tool_pass(rnd(4 * ELECTION));
+	if (chance(700))
+		witness_add(group);
+	while (!drop(copy_any(group, true), 2))
+		tool_pass(ELECTION);
+	witness_add(group);
+}
+
+/* For a while, a volume has one copy beside its witness. */
+static void copy_renew(u32 group)
+{
+	if (!drop(copy_any(group, true), 1))
+		return;
+	tool_pass(rnd(4 * ELECTION));
+	tool_join(copy_any(group, false), 0);
+}
+
+/* The witness is no spare copy, so the leader has to keep both copies. */
+static void copy_stays(struct node *copy)
+{
+	if (!ask_once(copy->group, &CHANGE(REMOVE, .to = copy->id), NULL))
+		sim_fail("node %u/%u is removed, and only one copy is left", copy->group, copy->id);
+}
+
+static void act_with_witness(struct node *n, u32 machines)
+{
+	u32 group = some_volume(), what = rnd(20);
+	bool spare = has_place(group, false, false);
+
+	if (!has_place(group, true, true))
+		witness_add(group);
+	else if (what < 3 && may_remove(n, machines) && (spare || machine_is_witness(n)))
+		member_remove(n);
+	else if (what < 7)
+		move(witness_any(group, true));
+	else if (what < 9)
+		copy_stays(copy_any(group, true));
+	else if (what < 12)
+		copy_renew(group);
+	else if (what < 15 && spare)
+		third_copy(group);
+	else if (spare)
+		move(copy_any(group, true));
+}
+
 /* Fences, sharing and sizes are each volume's own business, so they are not done here. */
 static void act_on_pool(struct node *n)
 {
@@ -427,6 +542,8 @@ static void act_on_pool(struct node *n)
 		machines += node_counts(m);
 	if (!node_counts(n))
 		member_add(n);
+	else if (sim.set.witness)
+		act_with_witness(n, machines);
 	else if (sim.set.copies == machines)
 		;	/* as above */
 	else if (chance(300) && may_remove(n, machines))
@@ -468,10 +585,11 @@ static void fill(u32 group, u32 taken)
 
 	for_each_member(n, group)
 		if (__builtin_popcount(taken) < sim.set.copies && !(taken & 1U << n->slot) &&
-		    node_counts(root_of(n)) && !machine_of(n)->leaving) {
-			join(n, 0);
+		    node_counts(root_of(n)) && !machine_of(n)->leaving && !node_is_witness(n)) {
+			tool_join(n, 0);
 			taken |= 1U << n->slot;
 		}
+	witness_add(group);
 }
 
 void tool_fill(u32 group, u32 taken)

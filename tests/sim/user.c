@@ -20,7 +20,7 @@ static void user_tick(struct event *ev);
 /* Nobody can work where there is no device, but somebody tries now and then. */
 void user_favour(struct node *n)
 {
-	favourite = node_is_witness(n) && chance(900) ? node : n;
+	favourite = machine_is_witness(n) && chance(900) ? node : n;
 }
 
 static bool is_favourite(const struct node *n)
