@@ -280,7 +280,7 @@ static bool member_has(u32 group, u32 id, u64 index, u64 term)
 	for_each_member(n, group)
 		if (n->id == id && !n->incomplete && durable_at(n, index, term))
 			return true;
-	return false;
+	return witness_had(group, id, index, term);
 }
 
 static bool durable_on_majority(u32 group, const struct raftblk_config *c, u64 index, u64 term)

@@ -234,4 +234,7 @@ void pool_try(u32 group)
 		move_try(n);
 	user_close(n);
 	final_converge("the members do not converge after a volume was quiet");
+	/* A machine that has started again uses the root. */
+	if (sim.set.witness)
+		pool_attach_all(group);
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Reads and writes: how the device hands them to a group, and what must hold when they end. */
 #include "../../kernel/core/replica/common/common.h"
+#include "../../kernel/core/replica/io/io.h"
 #include "sim.h"
 
 /**
@@ -443,11 +444,20 @@ static bool read_is_lost(const struct op *op)
 		(!sim.final && sim.set.initial < sim.set.nodes));
 }
 
+/* A copy that lags reads at the leader, which refuses because the machine is fenced. */
+static bool misses_fence(const struct node *n)
+{
+	u32 id = RAFTBLK_MACHINE_IDS + root_of(n)->id;
+
+	return node_in_pool(n) && !n->is_client && raftblk_copy_is_unfit(&n->rep) &&
+	       raftblk_writer_is_banned(raftblk_writers_find(writers_table(n->group), id));
+}
+
 /* Is there a reason for EIO that has nothing to do with the data? */
 static bool is_cut_off(const struct node *n)
 {
 	return (n->is_client || n->rep.diskless ? n->stopping : n->rep.fault) ||
-	       n->fenced_at == sim.now || ini_of(n)->removed ||
+	       n->fenced_at == sim.now || ini_of(n)->removed || misses_fence(n) ||
 	       (node_in_pool(n) && check_has_left(0, root_of(n)->id)) ||
 	       (!n->is_client && raftblk_ban_is_committed(&n->rep, n->rep.raft.id)) ||
 	       raftblk_writer_is_banned(&ini_of(n)->stream.row) || machine_of(n)->dev.fenced ||

@@ -103,7 +103,7 @@ u32 pairs_print(const struct counters *sum);
 	X(witness_seeds) X(witness_leads) X(witness_hands_over) X(witness_boundaries) \
 	X(resizes) X(grows) X(resize_small) X(resize_away) X(resize_behind) X(resize_shrinks) \
 	X(witnesses_dropped) X(copies_dropped) X(witness_survivals) X(witness_relays) \
-	X(witness_renewals) \
+	X(witness_renewals) X(witnesses_wiped) \
 	X(witness_forgets) X(witness_waits) X(relays) X(helped) X(stranded) X(scars) X(scars_judged) \
 	X(flushes_stuck) X(logs_full) X(rounds) X(old_rotten) X(slots_lost) X(supers_lost) X(bad_blocks) X(reads_broken) X(looks) X(repairs) X(repair_writes_failed) X(repairs_failed) \
 	X(last_copies_bad) X(blocks_lost) X(reads_lost) X(lost_rewritten) X(moves_forced) \
@@ -147,7 +147,7 @@ u32 pairs_print(const struct counters *sum);
 	"clones_of_two clones_of_three backups_full backups_of_changes backups_refused " \
 	"backup_spared backup_mended device_moves writers_moved rights_inherited " \
 	"reads_of_own_copy witnesses_dropped copies_dropped witness_survivals witness_relays " \
-	"witness_renewals"
+	"witness_renewals witnesses_wiped"
 
 struct counters {
 #define X(name) u64 name;
@@ -930,8 +930,12 @@ bool pool_spares_copy(u32 group);
 void pool_attach_all(u32 group);
 void pool_try(u32 group);
 
-/* ---- witness.c: directed tests of a pool's volume with a witness ---- */
+/* ---- witness.c: a pool's volume with a witness ---- */
 
+/* The witness loses its log while it votes.  What it has acknowledged before still counts. */
+void witness_wipe(struct node *n);
+bool witness_had(u32 group, u32 id, u64 index, u64 term);
+/* Run a directed test in the end phase. */
 void witness_try(u32 group);
 
 /* ---- image.c: copies of a member's disk ---- */

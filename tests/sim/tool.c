@@ -379,17 +379,20 @@ static void drain(struct node *n)
 			move(member_at(g, n->slot));
 }
 
-/* With a witness, the copy on a machine that is removed may be the only one with some writes. */
-static bool may_replace_later(const struct node *n)
+/* Can all volumes of the pool go on without any one machine? */
+static bool may_replace_later(void)
 {
-	return sim.set.copies >= 3 || machine_is_witness(n);
+	for_each_borrower(g)
+		if (!pool_spares_copy(g))
+			return false;
+	return true;
 }
 
 /* The machine goes on trying, until it joins again.  A pool may replace its copies afterwards. */
 static void member_remove(struct node *n)
 {
 	trace("tool: removes node %u", n->id);
-	if (!sim.set.volumes || !may_replace_later(n) || chance(500))
+	if (!sim.set.volumes || !may_replace_later() || chance(500))
 		drain(n);
 	machine_of(n)->leaving = true;
 	keep_in_the_dark(n);
@@ -495,13 +498,25 @@ static void third_copy(u32 group)
 	witness_add(group);
 }
 
-/* For a while, a volume has one copy beside its witness. */
+/* For a while, a volume has one copy beside its witness.  That copy has to be readable. */
 static void copy_renew(u32 group)
 {
-	if (!drop(copy_any(group, true), 1))
+	if (sim.set.lse || !drop(copy_any(group, true), 1))
 		return;
 	tool_pass(rnd(4 * ELECTION));
 	tool_join(copy_any(group, false), 0);
+}
+
+/* The log of a witness is lost, and its machine makes a new one. */
+static void witness_renew(struct node *n)
+{
+	u32 id = n->id;
+
+	if (!pool_spares_copy(n->group))
+		return;
+	witness_wipe(n);
+	tool_join(n, id);
+	AWAIT(check_has_left(n->group, id), "the replacement of a witness");
 }
 
 /* The witness is no spare copy, so the leader has to keep both copies. */
@@ -520,7 +535,9 @@ static void act_with_witness(struct node *n, u32 machines)
 		witness_add(group);
 	else if (what < 3 && may_remove(n, machines) && (spare || machine_is_witness(n)))
 		member_remove(n);
-	else if (what < 7)
+	else if (what < 5)
+		witness_renew(witness_any(group, true));
+	else if (what < 8)
 		move(witness_any(group, true));
 	else if (what < 9)
 		copy_stays(copy_any(group, true));

@@ -1,9 +1,33 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * Directed tests for the end phase of a pool's volume with two copies and a witness.  The volume is
- * well at first, and no request may fail.
- */
+/* A pool's volume with two copies and a witness. */
 #include "sim.h"
+
+/* The witness whose log was lost last, and the terms of the entries up to @last that it had. */
+static struct {
+	u32 group, id;
+	u64 last, *term;
+} wiped;
+
+void witness_wipe(struct node *n)
+{
+	COUNT(witnesses_wiped);
+	wiped.group = n->group;
+	wiped.id = n->id;
+	wiped.last = n->incomplete ? 0 : n->dur_last;
+	wiped.term = realloc(wiped.term, (wiped.last + 1) * sizeof(*wiped.term));
+	assert(wiped.term);
+	for (u64 i = 1; i <= wiped.last; i++)
+		wiped.term[i] = n->dur_term[i];
+	node_wipe(n);
+}
+
+bool witness_had(u32 group, u32 id, u64 index, u64 term)
+{
+	return group == wiped.group && id == wiped.id && index <= wiped.last &&
+	       wiped.term[index] == term;
+}
+
+/* ---- directed tests for the end phase: the volume is well, and no request may fail ---- */
 
 /* Return a machine that may use the volume, and is not that of @but. */
 static struct node *user_without(const struct node *but)
