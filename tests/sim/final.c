@@ -343,6 +343,18 @@ static void go_on_without_disk(void)
 	COUNT(diskless_judged);
 }
 
+/* Beside a witness, a block that the other copy cannot read is only on @n.  A read waits for it. */
+static bool has_last_block(const struct node *n)
+{
+	const struct node *m;
+
+	for_each_member(m, n->group)
+		if (m != n && node_counts(m) && !node_is_witness(m) &&
+		    node_data_is_bad(m, 0, ini_of(m)->size))
+			return true;
+	return false;
+}
+
 static bool may_lose_disk(void)
 {
 	const struct node *n = front_of(owner);
@@ -352,6 +364,7 @@ static bool may_lose_disk(void)
 	return n->rep.writers.stored && !n->is_client && !sim.set.members && !sim.set.roles &&
 	       !sim.set.params.io_timeout_ns && (!n->group || pool_is_whole(n->group)) &&
 	       raftblk_config_data_voters(c) >= 2 &&
+	       !(sim.set.witness && sim.set.lse && has_last_block(n)) &&
 	       raftblk_config_quorum(c, ~(1U << raftblk_config_find(c, n->id)));
 }
 

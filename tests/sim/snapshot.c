@@ -455,7 +455,9 @@ bool snapshots_print(const struct counters *sum)
 	SHOW(calm_writes_paused);
 	SHOW(clones_of_one);
 	SHOW(clones_of_two);
-	SHOW(clones_of_three);
+	/* A witness is no founder, and a volume beside one has a third copy only for a moment. */
+	if (!sim.witness)
+		SHOW(clones_of_three);
 	if (sum->seeds < 200)
 		return true;
 	if (!enough)
