@@ -344,11 +344,12 @@ static bool drop(struct node *old, u32 copies)
 	for (u64 since = sim.now; !check_has_left(old->group, old->id); tool_pass(ELECTION / 4)) {
 		int err = ask_once(old->group, &c, NULL);
 
-		/* The other copy may have no vote yet, or may lack blocks. */
-		if (!node_is_witness(old) && (err == -ESTALE || err == -EBUSY || err == -ENODATA))
+		/* The other copy may have no vote yet, or lack blocks.  A learner may write. */
+		if (!node_is_witness(old) &&
+		    (err == -ESTALE || err == -EBUSY || err == -ENODATA || err == -ETXTBSY))
 			return false;
 		if (err && err != -ENOENT && err != -EALREADY && !may_pass(&c, err))
-			sim_fail("the removal of node %u/%u ends with %d", old->group, old->id, err);
+			sim_fail("removing node %u/%u ends with %d", old->group, old->id, err);
 		tool_step(since, "a removal");
 	}
 	node_is_witness(old) ? COUNT(witnesses_dropped) : COUNT(copies_dropped);
@@ -379,9 +380,14 @@ static void drain(struct node *n)
 			move(member_at(g, n->slot));
 }
 
-/* Can all volumes of the pool go on without any one machine? */
-static bool may_replace_later(void)
+/*
+ * Can all volumes of the pool go on without the machine of @n?  Beside a witness, its copy may be
+ * the only one with some writes.  Then the volume has to wait for it.
+ */
+static bool may_replace_later(const struct node *n)
 {
+	if (sim.set.witness && !machine_is_witness(n))
+		return false;
 	for_each_borrower(g)
 		if (!pool_spares_copy(g))
 			return false;
@@ -392,7 +398,7 @@ static bool may_replace_later(void)
 static void member_remove(struct node *n)
 {
 	trace("tool: removes node %u", n->id);
-	if (!sim.set.volumes || !may_replace_later() || chance(500))
+	if (!sim.set.volumes || !may_replace_later(n) || chance(500))
 		drain(n);
 	machine_of(n)->leaving = true;
 	keep_in_the_dark(n);
@@ -519,10 +525,11 @@ static void witness_renew(struct node *n)
 	AWAIT(check_has_left(n->group, id), "the replacement of a witness");
 }
 
-/* The witness is no spare copy, so the leader has to keep both copies. */
+/* The witness is no spare copy, so the leader has to keep both copies if they vote. */
 static void copy_stays(struct node *copy)
 {
-	if (!ask_once(copy->group, &CHANGE(REMOVE, .to = copy->id), NULL))
+	if (pool_spares_copy(copy->group) &&
+	    !ask_once(copy->group, &CHANGE(REMOVE, .to = copy->id), NULL))
 		sim_fail("node %u/%u is removed, and only one copy is left", copy->group, copy->id);
 }
 
