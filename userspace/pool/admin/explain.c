@@ -2,6 +2,7 @@
 /* Why a change of a pool is refused, or which machine it waits for. */
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../../lib/error.h"
@@ -33,9 +34,24 @@ int pool_refused(const struct pool *p, const char *name, int err)
 	}
 }
 
+/* LVM knows the role of a machine that has not reported it yet. */
+static bool is_witness(const struct pool *p)
+{
+	struct thin *thin;
+	bool witness;
+
+	if (p->is_client || catalog_knows_role(p->catalog, p->self))
+		return catalog_is_witness(p->catalog, p->self);
+	thin = zalloc(sizeof(*thin));
+	thin_peek(thin, p->uuid, p->root->path);
+	witness = thin->witness;
+	free(thin);
+	return witness;
+}
+
 int pool_refuse_witness(const struct pool *p, const char *verb)
 {
-	return !catalog_is_witness(p->catalog, p->self) ? EXIT_OK :
+	return !is_witness(p) ? EXIT_OK :
 	       fail(REFUSED(UNSUPPORTED), "this machine is only a witness of the pool '%s', and has no data; run "
 		    "'raftblk %s' on a machine with copies", p->name, verb);
 }

@@ -157,6 +157,9 @@ static u32 steps_left(const struct pool_volume *v)
 	volume_for_each_place(place, v)
 		nr += place->wanted ? (place->seen == SEEN_ABSENT) + !seen_votes(place->seen) :
 				      place->seen != SEEN_ABSENT;
+	/* An only copy needs its witness for as long as that votes. */
+	volume_for_each_witness(place, v)
+		nr += v->copies == 1 && seen_votes(place->seen);
 	return nr;
 }
 

@@ -113,6 +113,35 @@ bool catalog_is_witness(const struct catalog *c, u32 machine)
 	return m && m->witness;
 }
 
+bool catalog_knows_role(const struct catalog *c, u32 machine)
+{
+	const struct pool_machine *m = catalog_machine(c, machine);
+
+	return m && (m->witness || m->space.bytes);
+}
+
+struct pool_machine *catalog_machine_add(struct catalog *c, u32 id)
+{
+	struct pool_machine *m = catalog_machine(c, id);
+	struct record *r = m ? NULL : catalog_add(c, RECORD_MACHINE);
+
+	if (!r)
+		return m;
+	r->machine.id = id;
+	return &r->machine;
+}
+
+void catalog_note_witness(struct catalog *c, u32 machine)
+{
+	struct pool_machine *m = catalog_machine_add(c, machine);
+
+	if (!m || m->witness)
+		return;
+	m->witness = true;
+	catalog_for_each(r, c, RECORD_VOLUME)
+		sort_places(c, &r->volume);
+}
+
 struct pool_volume *catalog_volume(const struct catalog *c, const u8 *uuid)
 {
 	catalog_for_each(r, c, RECORD_VOLUME)
@@ -179,6 +208,11 @@ bool volume_wants(const struct pool_volume *v, u32 machine)
 	const struct place *p = volume_place(v, machine);
 
 	return p && p->wanted && v->state != VOLUME_DELETED;
+}
+
+bool volume_wants_copy(const struct pool_volume *v, u32 machine)
+{
+	return volume_wants(v, machine) && !place_is_witness(v, volume_place(v, machine));
 }
 
 u32 volume_count_wanted(const struct pool_volume *v)

@@ -400,6 +400,18 @@ bool catalog_is_drained(const struct catalog *c, u32 machine);
 bool catalog_is_witness(const struct catalog *c, u32 machine);
 struct pool_volume *catalog_volume(const struct catalog *c, const u8 *uuid);
 
+/* Return the record of a machine, and add it if it is missing.  NULL: the catalog is full. */
+struct pool_machine *catalog_machine_add(struct catalog *c, u32 id);
+
+/*
+ * Has @machine reported a thin pool, or that it is a witness?  If not, its places count as those of
+ * copies.  That is wrong for a witness whose record was lost.
+ */
+bool catalog_knows_role(const struct catalog *c, u32 machine);
+
+/* Enter that @machine is a witness.  The places of all volumes may move. */
+void catalog_note_witness(struct catalog *c, u32 machine);
+
 /* A deleted volume has given up its name. */
 struct pool_volume *catalog_named(const struct catalog *c, const char *name);
 
@@ -430,7 +442,8 @@ static inline struct place *volume_place_add(struct pool_volume *v, u32 machine)
 void volume_place_remove(struct pool_volume *v, struct place *p);
 bool volume_wants(const struct pool_volume *v, u32 machine);
 
-/* Witnesses do not count. */
+/* Witnesses do not count for these two. */
+bool volume_wants_copy(const struct pool_volume *v, u32 machine);
 u32 volume_count_wanted(const struct pool_volume *v);
 
 enum voters {

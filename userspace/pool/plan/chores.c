@@ -70,12 +70,12 @@ static void add_filling(struct list *l, enum chore_kind kind, const struct pool_
 /* ---- as a volume's leader ---- */
 
 /*
- * Return a member that is not wanted and can be spared, or 0.  A good one goes last, because the
- * majority may need it until the others have gone.
+ * Return a member that is not wanted and can be spared, or 0.  A good one goes late, because the
+ * majority may need it until the others have gone.  A witness that works goes last.
  */
 static u32 member_to_drop(const struct pool_volume *v, const struct sight_group *g)
 {
-	u32 voters = 0, good = 0, spare = 0;
+	u32 voters = 0, good = 0, spare = 0, witness = 0;
 
 	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
 		voters += !m->witness && seen_votes(m->seen);
@@ -84,8 +84,11 @@ static u32 member_to_drop(const struct pool_volume *v, const struct sight_group 
 	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
 		if (volume_wants(v, m->machine) || group_replaces(g, m->id))
 			continue;
-		if (m->witness && witness_may_go(v, g, m))
-			return m->id;
+		if (m->witness && witness_may_go(v, g, m)) {
+			if (m->seen != SEEN_GOOD)
+				return m->id;
+			witness = m->id;
+		}
 		if (m->witness)
 			continue;
 		if (!seen_votes(m->seen) || (m->seen == SEEN_BAD && voters > v->copies))
@@ -93,7 +96,7 @@ static u32 member_to_drop(const struct pool_volume *v, const struct sight_group 
 		if (!spare || m->seen != SEEN_GOOD)
 			spare = m->id;
 	}
-	return good >= v->copies ? spare : 0;
+	return good >= v->copies ? spare ?: witness : 0;
 }
 
 static bool all_have_room(const struct pool_volume *v, const struct sight_group *g)

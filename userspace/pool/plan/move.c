@@ -94,7 +94,7 @@ struct obstacle copy_obstacle(const struct catalog *c, const struct sight *s,
 {
 	struct obstacle o = check_steady(s, v);
 
-	if (!volume_wants(v, from))
+	if (!volume_wants_copy(v, from))
 		return OBSTACLE(NO_COPY, from);
 	if (!o.kind)
 		o = check_release(c, v, from);
@@ -109,7 +109,7 @@ struct obstacle order_move(const struct catalog *c, const struct sight *s, struc
 	/* In release 0.3, a device ends with its machine's copy. */
 	if (!s->upgraded)
 		return OBSTACLE(OLD_RELEASE);
-	if (!volume_wants(v, from) && volume_wants(v, to))
+	if (!volume_wants(v, from) && volume_wants_copy(v, to))
 		return OBSTACLE(NONE);
 	if (o.kind && !(force && o.kind == OBSTACLE_LOST_BLOCKS))
 		return o;

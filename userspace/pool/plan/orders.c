@@ -329,13 +329,10 @@ int order_give_up(struct catalog *c, const u8 *uuid)
 /* A machine may have died before it has reported. */
 int order_drain(struct catalog *c, u32 machine, bool drained)
 {
-	struct pool_machine *m = catalog_machine(c, machine);
-	struct record *r = m ? NULL : catalog_add(c, RECORD_MACHINE);
+	struct pool_machine *m = catalog_machine_add(c, machine);
 
-	if (!m && !r)
+	if (!m)
 		return -ENOSPC;
-	m = m ?: &r->machine;
-	m->id = machine;
 	m->drained = drained;
 	return 0;
 }

@@ -26,14 +26,12 @@ static void note_copies(struct machine_profile *profile, const struct sight *s,
 
 static void note_machine(struct catalog *c, const struct sight *s, const struct memory *m)
 {
-	struct pool_machine *own = catalog_machine(c, s->self);
-	struct record *r = own ? NULL : catalog_add(c, RECORD_MACHINE);
+	struct pool_machine *own = catalog_machine_add(c, s->self);
 
-	if (!own && !r)
+	if (!own)
 		return;
-	own = own ?: &r->machine;
-	own->id = s->self;
-	own->witness |= s->witness;
+	if (s->witness)
+		catalog_note_witness(c, s->self);
 	if (s->knows_copies)
 		own->space = s->space;
 	else
@@ -115,6 +113,18 @@ static void forget_those_who_left(struct pool_volume *v, const struct sight *s)
 
 /* ---- what the machine of a volume's leader says ---- */
 
+/* A witness that is away cannot report its role again, if its record was lost. */
+static void note_witnesses(struct catalog *c, const struct sight *s)
+{
+	for (const struct sight_copy *copy = s->copy; copy < s->copy + s->nr_copies; copy++) {
+		const struct sight_group *g = &copy->group;
+
+		for (u32 i = 0; copy->leads && i < g->nr; i++)
+			if (g->member[i].witness && sight_machine(s, g->member[i].machine))
+				catalog_note_witness(c, g->member[i].machine);
+	}
+}
+
 static void note_members(struct pool_volume *v, const struct sight *s, const struct memory *m,
 			 const struct sight_copy *copy)
 {
@@ -181,6 +191,11 @@ static void replace(struct catalog *c, const struct sight *s, const struct memor
 		old = NULL;
 	else if (!old)
 		return;
+	/* The place that is one too many is that of a witness, so no copy replaces it. */
+	if (wanted > v->copies && !catalog_knows_role(c, old->machine)) {
+		old->wanted = false;
+		return;
+	}
 	machine = machine_choose(s, c, v);
 	if (!machine)
 		return;
@@ -198,6 +213,28 @@ static u32 count_voting_copies(const struct pool_volume *v)
 	return nr;
 }
 
+/* May one of the places for copies be that of a witness which has not joined yet? */
+static bool may_hide_witness(const struct catalog *c, const struct pool_volume *v)
+{
+	volume_for_each_place(p, v)
+		if (p->wanted && p->seen == SEEN_ABSENT && !catalog_knows_role(c, p->machine))
+			return true;
+	return false;
+}
+
+/* Return the machine for the next witness, or 0.  One that is drained stays if it is the last. */
+static u32 next_witness(const struct catalog *c, const struct sight *s, const struct pool_volume *v)
+{
+	u32 machine = witness_choose(s, c, v);
+
+	if (count_voting_copies(v) < 2 || may_hide_witness(c, v))
+		return 0;
+	volume_for_each_witness(p, v)
+		if (!machine && !witness_wanted(v) && place_is_good(s, p))
+			machine = p->machine;
+	return machine;
+}
+
 /*
  * A witness comes only after the second copy.  Beside one copy, it would be one more machine that
  * each write needs.  Without another witness machine, only a witness that is drained and away goes.
@@ -212,8 +249,7 @@ static void replace_witness(struct catalog *c, const struct sight *s, const stru
 	if (volume_needs_witness(v)) {
 		if (old && !drained && (pool_in_storm(s, c) || !is_given_up(c, s, m, v, old)))
 			return;
-		if (count_voting_copies(v) > 1)
-			machine = witness_choose(s, c, v);
+		machine = next_witness(c, s, v);
 		if (!machine && !(drained && !sight_hears(s, old->machine)))
 			return;
 	}
@@ -256,6 +292,7 @@ void catalog_revise(struct catalog *c, const struct sight *s, const struct memor
 			r->kind = RECORD_FREE;
 	if (sight_machine(s, s->self))
 		note_machine(c, s, m);
+	note_witnesses(c, s);
 	catalog_for_each(r, c, RECORD_VOLUME) {
 		struct pool_volume *v = &r->volume;
 

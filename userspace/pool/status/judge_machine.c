@@ -101,6 +101,9 @@ static void judge_thin_pool(struct judge *j, const struct pool_machine *m)
 	if (m->space.trouble == THIN_BROKEN)
 		emit(j, m->id, RAFTBLK_CAUSE_THIN_POOL_BROKEN, CONDITION_THIN_BROKEN,
 		     ADVICE_REPAIR_THIN);
+	else if (m->space.trouble == THIN_MISSING && m->witness)
+		emit(j, m->id, RAFTBLK_CAUSE_THIN_POOL_BROKEN, CONDITION_WITNESS_NO_LVM,
+		     ADVICE_CHECK_LVM);
 	else if (m->space.trouble == THIN_MISSING)
 		emit(j, m->id, RAFTBLK_CAUSE_THIN_POOL_BROKEN,
 		     m->error[0] ? CONDITION_THIN_UNKNOWN : CONDITION_THIN_MISSING,
@@ -109,7 +112,8 @@ static void judge_thin_pool(struct judge *j, const struct pool_machine *m)
 		emit(j, m->id, RAFTBLK_CAUSE_THIN_POOL_FULL, CONDITION_VG_FULL,
 		     ADVICE_FEWER_VOLUMES);
 	else if (m->profile.disk_fails)
-		emit(j, m->id, RAFTBLK_CAUSE_THIN_POOL_BROKEN, CONDITION_DISK_FAILS,
+		emit(j, m->id, RAFTBLK_CAUSE_THIN_POOL_BROKEN,
+		     m->witness ? CONDITION_WITNESS_DISK_FAILS : CONDITION_DISK_FAILS,
 		     ADVICE_MEND_DISK);
 	judge_room(j, m);
 }

@@ -130,6 +130,9 @@ static void judge_new(struct finding *f)
 {
 	struct ids late = find(f, WANTED, ~STATE(GOOD));
 
+	volume_for_each_witness(p, f->volume)
+		if (p->wanted && judge_place(f->pool->sight, f->volume, p) != PLACE_GOOD)
+			ids_add(&late, p->machine);
 	if (f->volume->state == VOLUME_NEW)
 		late = (struct ids){ 1, { f->volume->founder } };
 	f->cause = RAFTBLK_CAUSE_CATCHING_UP;
@@ -141,8 +144,10 @@ static void judge_new(struct finding *f)
 
 static void judge_deleted(struct finding *f)
 {
-	struct ids late = find(f, ALL, ~0U);
+	struct ids late = { 0 };
 
+	volume_for_each_part(p, f->volume)
+		ids_add(&late, p->machine);
 	for (u32 i = 0; i < f->volume->nr_users; i++)
 		ids_add(&late, f->volume->user[i]);
 	state(f, CONDITION_DELETED);

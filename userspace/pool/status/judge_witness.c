@@ -17,8 +17,10 @@ static bool judge_unfit(struct finding *f, u32 machine)
 {
 	enum unfit why = witness_unfit(f->pool->sight, f->pool->catalog, machine, f->volume);
 
-	if (why == UNFIT_SECTORS)
+	if (why == UNFIT_SECTORS) {
 		state(f, CONDITION_WITNESS_SECTORS, .on = ON(machine));
+		advise(f, ADVICE_ADD_WITNESS);
+	}
 	if (why == UNFIT_FULL) {
 		state(f, CONDITION_WITNESS_NO_ROOM, .on = ON(machine),
 		      .amount = room_of_witness(f->volume));
@@ -58,6 +60,16 @@ static void judge_wanted(struct finding *f, const struct place *p, enum place_st
 	}
 }
 
+static void judge_drained(struct finding *f, u32 machine)
+{
+	state(f, CONDITION_WITNESS_TO_MOVE, .on = ON(machine));
+	if (witness_choose(f->pool->sight, f->pool->catalog, f->volume))
+		return;
+	state(f, CONDITION_CANNOT_MOVE);
+	advise(f, ADVICE_ADD_WITNESS);
+	advise(f, ADVICE_UNDRAIN, .on = ON(machine));
+}
+
 void judge_witness(struct finding *f)
 {
 	const struct pool_volume *v = f->volume;
@@ -65,8 +77,11 @@ void judge_witness(struct finding *f)
 	bool stands = raftblk_cause_grade(f->cause) == RAFTBLK_GRADE_STOPPED;
 	enum place_state state = p ? judge_place(f->pool->sight, v, p) : PLACE_ABSENT;
 
-	if (!volume_needs_witness(v) || state == PLACE_GOOD ||
-	    (stands && state == PLACE_LEADERLESS))
+	if (!volume_needs_witness(v) || (stands && state == PLACE_LEADERLESS))
+		return;
+	if (state == PLACE_GOOD && catalog_is_drained(f->pool->catalog, p->machine))
+		judge_drained(f, p->machine);
+	if (state == PLACE_GOOD)
 		return;
 	/* A witness comes only after the second copy. */
 	if (!p && (f->good < v->copies || !catalog_offers_witness(f->pool->catalog)))

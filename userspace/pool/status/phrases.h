@@ -75,6 +75,8 @@
 	  "{hosts} restarts") \
 	X(VG_LACKS_DISK, "the volume group of {hosts} lacks a disk") \
 	X(THIN_PARTIAL, ", which has a part of the thin pool") \
+	X(WITNESS_NO_LVM, "LVM on {hosts} does not answer, or does not list the pool") \
+	X(WITNESS_DISK_FAILS, "the disk of {hosts} gives errors, so it gets no new witnesses") \
 	X(VG_FULL, "the volume group of {hosts} has no room in its metadata for more copies") \
 	X(ERROR, "{hosts} has lately reported: {error}") \
 	/* a volume */ \
@@ -117,6 +119,7 @@
 	X(WITNESS_MISSING, "it has no witness") \
 	X(WITNESS_NO_ROOM, "{hosts} has no room for its witness, which takes {size}") \
 	X(WITNESS_SECTORS, "the sectors of {hosts} are too large for its witness") \
+	X(WITNESS_TO_MOVE, "the witness on {hosts} is to move") \
 	X(NEEDS_BOTH, ", so I/O needs both copies")
 
 #define POOL_ADVICE(X) \
@@ -197,6 +200,9 @@
 	X(MEND_DISK, "dmesg on {hosts} names the disk; mend or replace it, or run 'raftblk " \
 	  "balance {pool} --drain {hosts}'") \
 	X(ADD_WITNESS_DISK, "add a disk to the volume group on {hosts}, with 'vgextend'") \
+	X(ADD_WITNESS, "let another machine join with '--role witness', or give the volume three " \
+	  "copies") \
+	X(CHECK_LVM, "check 'pvs' and 'lvs' on {hosts}, and then run 'raftblk up {pool}' there") \
 	X(CHECK_WITNESS, "check the disk, the network and dmesg on {hosts}") \
 	X(FEWER_VOLUMES, "delete volumes, or let another machine join") \
 	/* a volume */ \
