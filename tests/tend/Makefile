@@ -4,6 +4,8 @@
 #   make build                   build it
 #   make run [SEEDS=N] [SEED=n]  seeds 1 to N, or one with its trace
 #   make run DIRECTED=name       the same for one directed test
+#   make run WITNESS=1           the same for pools with witnesses
+#   make witness [WITNESS_SEEDS=N]  seeds 1 to N of those
 #   make directed [DIRECTED_SEEDS=N]  each directed test, with seeds 1 to N
 #   make planted [PLANTS="a b"] [REWRITE=1]  as in ../sim: each planted fault has to be found
 #
@@ -14,6 +16,7 @@ top := $(abspath $(here)/../..)
 O ?= $(top)/build
 out := $(O)/tend
 SEEDS ?= 2000
+WITNESS_SEEDS ?= 300
 DIRECTED_SEEDS ?= 20
 JOBS ?= 1
 PLANTED_SEEDS ?= 20000
@@ -36,7 +39,7 @@ link := $(objs) $(tool) $(replaced:%=-Wl,--wrap=%) -Wl,-z,now
 
 PLANTS = $(shell $(top)/tests/sim/planted list tend)
 
-.PHONY: build run directed planted clean tool
+.PHONY: build run witness directed planted clean tool
 build: $(out)/tend-sim
 
 $(out)/tend-sim: $(objs) $(O)/userspace/raftblk
@@ -55,7 +58,11 @@ $(foreach folder,$(here) $(top)/tests,$(eval $(call from,$(folder))))
 -include $(objs:.o=.d)
 
 run: $(out)/tend-sim
-	$< $(if $(SEED),--trace --seed $(SEED),--seeds $(SEEDS)) $(DIRECTED:%=--directed %)
+	$< $(if $(SEED),--trace --seed $(SEED),--seeds $(SEEDS)) $(DIRECTED:%=--directed %) \
+		$(if $(WITNESS),--witness)
+
+witness: $(out)/tend-sim
+	$< --seeds $(WITNESS_SEEDS) --witness
 
 directed: $(out)/tend-sim
 	@names=$$($< --list) && for name in $$names; do \

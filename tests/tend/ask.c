@@ -65,7 +65,8 @@ static void describe(struct raftblk_config *config, const struct sight_group *g,
 		config->member[config->nr++] = (struct raftblk_member){
 			.id = m->id, .machine = m->machine, .replaces = m->replaces,
 			.addr = node_address(node_of(m->machine)),
-			.flags = seen_votes(m->seen) ? RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW : 0,
+			.flags = (seen_votes(m->seen) ? VOTER : 0) |
+				 (m->witness ? RAFTBLK_MEMBER_WITNESS : 0),
 		};
 }
 
@@ -94,15 +95,18 @@ REPLACE(int, ask_members_of, struct nl *nl, const struct group *group,
 	return module_answer(nl, err);
 }
 
-static int admit(struct volume *v, u32 replaces, u32 *id, struct raftblk_config *config)
+static int admit(struct volume *v, struct join *join, u32 *id)
 {
+	struct raftblk_config *config = &join->config;
+	u32 replaces = join->replaces;
+
 	/* @config is still what the joiner was told.  This refusal would last for replace-after. */
 	for (const struct raftblk_member *m = config->member; m < config->member + config->nr; m++)
 		if (m->addr.port == current->node->port && m->id != replaces)
 			wrong("v%u: n%u asks for the address of member %u", v->nr, current->node->id, m->id);
 	ambush_join(v);
 	process_step();
-	*id = group_join(v, current->node, replaces);
+	*id = group_join(v, current->node, replaces, join->witness);
 	describe(config, &v->group, v->next_id);
 	return *id ? 0 : -ETIMEDOUT;
 }
@@ -111,8 +115,7 @@ REPLACE(int, ask_join_group, struct nl *nl, const struct group *group, struct jo
 	struct raftblk_super *s, bool look)
 {
 	struct volume *v = volume_of(group->uuid);
-	int err = look ? list_members(v, &join->config) :
-			 admit(v, join->replaces, &s->node_id, &join->config);
+	int err = look ? list_members(v, &join->config) : admit(v, join, &s->node_id);
 
 	join->layout.volume = v->size;
 	return module_answer(nl, err);

@@ -18,6 +18,8 @@ static struct replica *heard(const struct volume *v, const struct sight_member *
 {
 	struct replica *copy = member_copy(v, m);
 
+	if (m->witness)
+		return NULL;
 	return copy && copy->filled && m->seen != SEEN_BAD && m->seen != SEEN_SILENT ? copy : NULL;
 }
 
@@ -28,7 +30,7 @@ bool blocks_keep(const struct volume *v, u32 id)
 	bool lost = false;
 
 	for_each_member(m, &v->group)
-		if (m->id == id)
+		if (m->id == id && !m->witness)
 			machine = m->machine;
 	if (!machine)
 		return false;
@@ -98,13 +100,14 @@ void blocks_step(struct volume *v)
 	for_each_member(m, &v->group) {
 		struct replica *copy = member_copy(v, m);
 
-		if (copy && seen_votes(m->seen))
+		if (copy && seen_votes(m->seen) && !m->witness)
 			copy->filled = true;
 	}
 	for_each_member(m, &v->group) {
 		struct replica *copy = member_copy(v, m);
 
-		if (!copy || copy->filled || m->seen == SEEN_SILENT || w.now < copy->ready_at)
+		if (!copy || m->witness || copy->filled || m->seen == SEEN_SILENT ||
+		    w.now < copy->ready_at)
 			continue;
 		if (!has_source(v))
 			catch_up_without_block(v, copy);
@@ -148,7 +151,7 @@ void blocks_fault_step(void)
 	for_each_volume(v) {
 		if (!v->was_ready)
 			continue;
-		if (chance(v->group.nr > v->copies ? 50 : 4))
+		if (chance(group_copies(v) > v->copies ? 50 : 4))
 			fail_reads(v, w.now + rnd(400 * SECOND), chance(500));
 		if (chance(2))
 			blocks_rewrite(v);
@@ -218,12 +221,12 @@ void blocks_make_readable(void)
 void blocks_final_move(struct node *admin)
 {
 	struct volume *v = story_volume();
-	struct node *from, *to = any_machine();
+	struct node *from, *to = any_server();
 	bool known = chance(500);
 
 	if (!v || copy_member(v, to))
 		return;
-	from = node_of(v->group.member[0].machine);
+	from = group_holder(v, 0);
 	fail_reads(v, FOR_EVER, known);
 	run_for(REPORTED_MS);
 	if (known)
@@ -235,7 +238,7 @@ void blocks_final_move(struct node *admin)
 	run_for(REPORTED_MS);
 	if (!copy_member(v, from))
 		wrong("v%u: the copy of n%u has left with a block", v->nr, from->id);
-	if (v->group.nr > v->copies && chance(500)) {
+	if (group_copies(v) > v->copies && chance(500)) {
 		command_force(admin, v);
 		if (await_command(admin) || copy_member(v, from))
 			wrong("'%s' does not let the old copy go", admin->command.line);
@@ -252,7 +255,7 @@ void blocks_final_fewer(struct node *admin)
 	if (!v || v->copies == 1)
 		return;
 	fail_reads(v, FOR_EVER, false);
-	mend(member_copy(v, &v->group.member[rnd(v->group.nr)]));
+	mend(&group_holder(v, rnd(group_copies(v)))->copy[v->nr]);
 	v->misses_verify = chance(300);
 	command_copies(admin, v, rnd_range(1, v->copies - 1));
 	await_command(admin);
@@ -270,11 +273,11 @@ void blocks_final_differing(struct node *admin)
 
 	if (!v || v->copies == 1)
 		return;
-	before = v->group.nr;
+	before = group_copies(v);
 	v->differs = true;
 	command_copies(admin, v, rnd_range(1, v->copies - 1));
 	await_command(admin);
-	if (v->group.nr < before)
+	if (group_copies(v) < before)
 		wrong("'%s' frees a copy that may be the right one", admin->command.line);
 	count.differing_kept += v->found_differing;
 	v->differs = v->found_differing = false;

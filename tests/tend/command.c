@@ -64,7 +64,10 @@ void command_create(struct node *n, u32 name)
 {
 	u32 machines = __builtin_popcount(n->knows) - 1;
 
-	create(n, name, chance(400) ? 3 : rnd_range(1, min(machines, 5U)), NULL);
+	if (w.has_witnesses)
+		create(n, name, chance(700) ? 2 : rnd_range(1, 3), NULL);
+	else
+		create(n, name, chance(400) ? 3 : rnd_range(1, min(machines, 5U)), NULL);
 }
 
 void command_create_on(struct node *n, u32 number, u32 copies, const char *on)
@@ -88,7 +91,7 @@ void command_create_default(struct node *n, u32 number, u32 copies)
 
 void command_clone(struct node *n, struct snapshot *s, u32 name)
 {
-	create(n, name, chance(500) ? 3 : rnd_range(1, 4), s);
+	create(n, name, chance(500) ? 3 - w.has_witnesses : rnd_range(1, 4 - w.has_witnesses), s);
 }
 
 void command_delete(struct node *n, struct volume *v, bool force)

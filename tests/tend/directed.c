@@ -29,14 +29,19 @@ static void begin(u32 machines)
 	run_for(SETTLE_MS);
 }
 
+static void must(struct node *n)
+{
+	if (await_command(n))
+		wrong("'%s' fails", n->command.line);
+}
+
 /* @on: the ids of its machines */
 static struct volume *create(u32 copies, const char *on)
 {
 	struct volume *v = &w.volume[w.nr_volumes];
 
 	command_create_on(N1, w.nr_volumes, copies, on);
-	if (await_command(N1))
-		wrong("'%s' fails", N1->command.line);
+	must(N1);
 	v->used = USED;
 	run_for(SETTLE_MS);
 	return v;
@@ -276,13 +281,64 @@ static void stopped_unreported(void)
 	blocks_rewrite(copy->volume);
 }
 
+/* ---- witnesses ---- */
+
+/* N3 is the witness. */
+static void begin_with_witness(void)
+{
+	N3->witness = true;
+	N3->log_room = VOLUMES;
+	begin(3);
+}
+
+/*
+ * A volume is made while N2 is away, so its witness joins before the second copy.  Then N2 dies,
+ * and the volume is to have one copy.  The group needs the witness to remove the dead copy.
+ */
+static void witness_outlasts_copy(void)
+{
+	struct volume *v;
+
+	begin_with_witness();
+	node_power_off(N2, w.now);
+	v = create(2, "1");
+	node_boot(N2);
+	run_until(votes(v, N2));
+	run_for(SETTLE_MS);
+	node_power_off(N2, FOR_EVER);
+	run_for(SETTLE_MS);
+	command_copies(N1, v, 1);
+	must(N1);
+	if (v->group.nr != 1)
+		wrong("v%u has one copy, but still needs another machine", v->nr);
+}
+
+/* The witness is away before it has made its log, and the catalog loses its record. */
+static void witness_forgotten(void)
+{
+	struct volume *v;
+
+	begin_with_witness();
+	process_end(&N3->tend);
+	v = create(2, "1,2");
+	node_join(&w.node[3], false);
+	node_power_off(N3, w.now);
+	run_for(SETTLE_MS / 2);
+	run_until(!w.holder);
+	root_lose_machine(N3);
+	run_for(3 * w.replace_after);
+	if (group_copies(v) != 2)
+		wrong("v%u has got a copy in place of its witness", v->nr);
+	node_boot(N3);
+}
+
 #define DIRECTED(name) { #name, name }
 
 const struct directed directed_tests[] = {
 	DIRECTED(silent_lvm), DIRECTED(unlisted_voter), DIRECTED(set_back_untagged),
 	DIRECTED(two_losses), DIRECTED(filled_unseen), DIRECTED(started_unseen),
 	DIRECTED(small_copy_damaged), DIRECTED(stopped_unreported), DIRECTED(default_copies),
-	{ NULL },
+	DIRECTED(witness_outlasts_copy), DIRECTED(witness_forgotten), { NULL },
 };
 
 void directed_run(const struct directed *test)

@@ -62,7 +62,7 @@ REPLACE(int, device_super, const struct device *dev, struct raftblk_super *s, in
 REPLACE(void, device_thin_used, const struct device *dev, u64 *start, u64 *end)
 {
 	*start = 0;
-	*end = lv_at(dev->path)->member ? dev->bytes : 0;
+	*end = lv_at(dev->path)->member || current->node->witness ? dev->bytes : 0;
 }
 
 static void set_voter(struct raftblk_config *config, u32 id)
@@ -118,7 +118,26 @@ static struct replica *begin_write(const struct device *dev)
 	const struct node *n = current->node;
 
 	process_step();
-	return ails(n, AIL_FULL) || n->thin_failed || mishap() ? NULL : disk_at(dev->path);
+	if ((ails(n, AIL_FULL) && !n->witness) || n->thin_failed || mishap())
+		return NULL;
+	return disk_at(dev->path);
+}
+
+REPLACE(int, device_zero, const struct device *dev, u64 offset, u64 len, const char *what)
+{
+	struct replica *r = begin_write(dev);
+
+	if (!r)
+		return -EIO;
+	if (r->member)
+		wrong("n%u zeroes %s, which is in use", current->node->id, dev->path);
+	r->stale = false;
+	return 0;
+}
+
+REPLACE(int, device_sync, const struct device *dev)
+{
+	return begin_write(dev) ? 0 : -EIO;
 }
 
 REPLACE(int, format_finish, const struct device *dev, const struct raftblk_super *s,
@@ -130,6 +149,8 @@ REPLACE(int, format_finish, const struct device *dev, const struct raftblk_super
 		return io_error(dev->path);
 	if (r->member || r->volume != volume_of(s->uuid))
 		wrong("n%u formats %s, which is not its new copy", current->node->id, dev->path);
+	if (!s->data_sectors != current->node->witness)
+		wrong("n%u formats %s for the wrong role", current->node->id, dev->path);
 	if (config->nr == 1) {
 		group_found(r->volume, current->node, s->volume_sectors * 512);
 		r->volume->upgraded = s->incompat & RAFTBLK_FEATURE_DEVICES;

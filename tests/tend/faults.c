@@ -23,6 +23,19 @@ struct node *any_machine(void)
 	return n;
 }
 
+struct node *any_server(void)
+{
+	bool exists = false;
+	struct node *n;
+
+	for_each_machine(other)
+		exists |= other->in_pool && !other->witness;
+	do
+		n = any_machine();
+	while (n->witness && exists);
+	return n;
+}
+
 struct node *any_node(void)
 {
 	return chance(150) ? &w.node[MACHINES] : any_machine();
@@ -122,6 +135,8 @@ static void set_back(void)
 	struct replica *copy = &n->copy[v->nr];
 	const struct sight_member *own = copy_member(v, n);
 
+	if (n->witness)
+		return;
 	if (v->copies > 1)
 		return set_back_to_founder(n, v);
 	if (!v->was_ready || v->from || n->gone || (own && v->group.nr > 1) ||
@@ -198,8 +213,7 @@ void disk_replace(struct node *old)
 		old->in_pool = false;
 		empty_disk(old, FOR_EVER);
 		n->port = old->port;
-		n->in_pool = true;
-		node_boot(n);
+		node_join(n, old->witness);
 		return;
 	}
 }
@@ -221,8 +235,7 @@ static void new_machine(void)
 
 	if (n->in_pool || n->gone || !any_machine()->has_root)
 		return;
-	n->in_pool = true;
-	node_boot(n);
+	node_join(n, w.has_witnesses && !w.old_release && chance(400));
 }
 
 static void drain(void)
@@ -288,7 +301,7 @@ void faults_step(void)
 			thin_pool_repair(n);
 		if (n->in_pool && !n->runs && !n->gone && (w.calm || w.now >= n->boot_at))
 			node_boot(n);
-		if (ails(n, AIL_DISK) || (ails(n, AIL_FULL) && chance(200)))
+		if (ails(n, AIL_DISK) || (ails(n, AIL_FULL) && !n->witness && chance(200)))
 			for_each_volume(v)
 				module_stop(&n->copy[v->nr]);
 	}
@@ -362,6 +375,8 @@ void users_step(void)
 {
 	if (w.old_release)
 		await_upgrade();
+	else if (w.has_witnesses)
+		witness_step();
 	if (w.now > 25 * SECOND && chance(w.nr_volumes < 5 ? 200 : 10))
 		create();
 	if (!w.nr_volumes)

@@ -41,7 +41,7 @@ static bool has_hope(const struct volume *v, const struct pool_volume *record)
 	u32 fit = 0;
 
 	for_each_machine(n)
-		fit += is_fit(n, v) &&
+		fit += !n->witness && is_fit(n, v) &&
 		       (record->state == VOLUME_READY || v->from || volume_wants(record, n->id));
 	if (v->from && record->state == VOLUME_NEW)
 		return fit >= v->copies && founders_are_left(v);
@@ -61,6 +61,11 @@ static bool node_is_right(const struct node *n, const struct volume *v,
 	/* An older image has brought back the copy of a volume whose record is gone. */
 	if (!record && n->copy[v->nr].brought_back)
 		return true;
+	if (n->witness && n->runs && n->draft[v->nr].lv)
+		return complain("v%u: n%u keeps the draft of a log", v->nr, n->id);
+	/* Without another witness machine, a witness stays that is drained, or does not work. */
+	if (n->witness && p && p->wanted && v->copies == 2 && !v->deleted && !witness_is_fit(n, v))
+		return true;
 	if (m && (!is_fit(n, v) || !p || !p->wanted || p->seen != SEEN_GOOD || p->own != OWN_WORKS))
 		return complain("v%u: the copy of n%u is not as it should be", v->nr, n->id);
 	if (!m && (p || (n->runs && n->copy[v->nr].lv)))
@@ -77,10 +82,12 @@ static bool group_is_whole(const struct volume *v, const struct pool_volume *rec
 		return complain("v%u is not ready, or has no leader", v->nr);
 	if (!v->upgraded && !w.old_release)
 		return complain("v%u is not upgraded", v->nr);
-	if (v->group.nr != v->copies)
-		return complain("v%u has %u members, not %u", v->nr, v->group.nr, v->copies);
+	if (group_copies(v) != v->copies)
+		return complain("v%u has %u copies, not %u", v->nr, group_copies(v), v->copies);
+	if (!witnesses_are_right(v))
+		return false;
 	for_each_member(m, &v->group)
-		if (m->seen != SEEN_GOOD || member_copy(v, m)->writes != v->writes)
+		if (!m->witness && (m->seen != SEEN_GOOD || member_copy(v, m)->writes != v->writes))
 			return complain("v%u: the member on n%u does not work", v->nr, m->machine);
 	for_each_member(m, &v->group)
 		if (blocks_are_lost(member_copy(v, m)))
@@ -258,6 +265,8 @@ void final(void)
 	}
 	if (w.loses_blocks && !w.old_release)
 		blocks_final_verdict();
-	for_each_volume(v)
+	for_each_volume(v) {
 		count.whole_at_end += v->was_ready && !v->deleted && !v->orphan;
+		count.witnesses_at_end += !v->deleted && v->group.nr > group_copies(v);
+	}
 }

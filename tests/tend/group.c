@@ -37,6 +37,23 @@ bool copy_votes_alone(const struct volume *v, const struct node *n)
 	return own || n->copy[v->nr].old;
 }
 
+u32 group_copies(const struct volume *v)
+{
+	u32 nr = 0;
+
+	for_each_member(m, &v->group)
+		nr += !m->witness;
+	return nr;
+}
+
+struct node *group_holder(const struct volume *v, u32 nr)
+{
+	for_each_member(m, &v->group)
+		if (!m->witness && !nr--)
+			return node_of(m->machine);
+	wrong("v%u has too few members with data", v->nr);
+}
+
 static void member_delete(struct sight_group *g, u32 id)
 {
 	struct sight_member *m = member_by_id(g, id);
@@ -58,6 +75,15 @@ static u32 voters(const struct sight_group *g)
 
 	for_each_member(m, g)
 		nr += seen_votes(m->seen);
+	return nr;
+}
+
+static u32 data_voters(const struct sight_group *g)
+{
+	u32 nr = 0;
+
+	for_each_member(m, g)
+		nr += seen_votes(m->seen) && !m->witness;
 	return nr;
 }
 
@@ -98,18 +124,23 @@ bool group_is_led(struct volume *v)
 	return v->leader;
 }
 
-static void elect(struct volume *v)
+static void lead(struct volume *v, struct node *n)
 {
-	struct node *n = node_of(v->group.member[rnd(v->group.nr)].machine);
-
-	if (n->copy[v->nr].index != v->index || !may_lead(v, n))
-		return;
 	trace("v%u: n%u leads", v->nr, n->id);
+	count.witnesses_led += n->witness;
 	v->leader = n;
 	v->pause = (struct pause){ 0 };
 	v->verifier = NULL;
 	if (n->copy[v->nr].writes != v->writes)
 		wrong("v%u has lost completed writes", v->nr);
+}
+
+static void elect(struct volume *v)
+{
+	struct node *n = node_of(v->group.member[rnd(v->group.nr)].machine);
+
+	if (n->copy[v->nr].index == v->index && may_lead(v, n))
+		lead(v, n);
 }
 
 /* Give the voters that answer all that the leader has. */
@@ -169,7 +200,7 @@ static enum seen judge(struct volume *v, const struct sight_member *m)
 	copy->next_id = v->next_id;
 	if (!copy->ready_at)
 		copy->ready_at = w.now + (votes ? (copy->index < v->index) * rnd(10 * SECOND) :
-					  rnd(v->writes ? 60 * SECOND : 3 * SECOND));
+					  rnd(v->writes && !m->witness ? 60 * SECOND : 3 * SECOND));
 	if (w.now < copy->ready_at)
 		return votes ? SEEN_BEHIND : SEEN_ARRIVING;
 	return votes ? SEEN_GOOD : waits(v, m) ? SEEN_WAITING : SEEN_ARRIVING;
@@ -189,6 +220,7 @@ static bool promote(struct volume *v, const struct sight_member *learner)
 	trace("v%u: member %u on n%u votes, in place of %u", v->nr, learner->id, learner->machine,
 	      learner->replaces);
 	count.replaced += !!learner->replaces;
+	count.witnesses_replaced += learner->replaces && learner->witness;
 	commit(v, &g);
 	return true;
 }
@@ -207,6 +239,17 @@ static void tell_those_who_left(struct volume *v)
 	}
 }
 
+/* A witness leads only until a member with data has all its entries. */
+static void hand_over(struct volume *v)
+{
+	for_each_member(m, &v->group) {
+		if (m->witness || m->seen != SEEN_GOOD || !may_lead(v, node_of(m->machine)))
+			continue;
+		lead(v, node_of(m->machine));
+		return;
+	}
+}
+
 void group_step(struct volume *v)
 {
 	if (!v->group.nr)
@@ -220,6 +263,11 @@ void group_step(struct volume *v)
 		m->seen = judge(v, m);
 	blocks_step(v);
 	replicate(v);
+	if (v->leader->witness) {
+		if (chance(500))
+			hand_over(v);
+		return;
+	}
 	for_each_member(m, &v->group)
 		if (m->seen == SEEN_ARRIVING && w.now >= member_copy(v, m)->ready_at &&
 		    !(m->replaces && blocks_keep(v, m->replaces)) && promote(v, m))
@@ -245,7 +293,7 @@ void group_clone(struct volume *v)
 	for_each_machine(n)
 		if (v->founders >> n->nr & 1)
 			v->group.member[v->group.nr++] = (struct sight_member){
-				snapshot_voter_on(v->from, n->id)->id, n->id, 0, SEEN_GOOD
+				snapshot_voter_on(v->from, n->id)->id, n->id, 0, SEEN_GOOD, false
 			};
 	v->next_id = v->from->next_id;
 	v->index = v->from->index;
@@ -285,12 +333,13 @@ u32 group_list(struct volume *v, struct node *asker, struct sight_group *g)
 	return next_id;
 }
 
-u32 group_join(struct volume *v, struct node *n, u32 replaces)
+u32 group_join(struct volume *v, struct node *n, u32 replaces, bool witness)
 {
 	const struct sight_member *old = member_by_id(&v->group, replaces);
 	struct sight_group g = v->group;
 
-	if (!can_change(v, n) || g.nr == RAFTBLK_MEMBERS_LIMIT)
+	witness_check_join(v, n, replaces, witness);
+	if (!can_change(v, n) || g.nr == RAFTBLK_MEMBERS_LIMIT || (witness && !v->upgraded))
 		return 0;
 	if (replaces && (!old || old->replaces || group_replaces(&g, replaces)))
 		return 0;
@@ -299,10 +348,13 @@ u32 group_join(struct volume *v, struct node *n, u32 replaces)
 			return 0;
 	trace("v%u: n%u joins as member %u, to replace %u", v->nr, n->id, v->next_id, replaces);
 	count.joined++;
+	count.witnesses_joined += witness;
 	if (old && member_copy(v, old) && member_copy(v, old)->state <= COPY_DOWN)
 		member_copy(v, old)->outlived = member_copy(v, old)->unusable;
 	count.replaced_itself += old && old->machine == n->id;
-	g.member[g.nr++] = (struct sight_member){ v->next_id, n->id, replaces, SEEN_SILENT };
+	g.member[g.nr++] = (struct sight_member){
+		v->next_id, n->id, replaces, SEEN_SILENT, witness
+	};
 	v->shared = true;
 	v->next_id++;
 	commit(v, &g);
@@ -333,7 +385,8 @@ int group_remove(struct volume *v, struct node *asker, const struct raftblk_chan
 		blocks_check_forced(v, m);
 	if (group_replaces(&g, m->id))
 		return c->force ? end_replacement(v, m->id) : -EALREADY;
-	if (seen_votes(m->seen) && voters(&g) <= (c->copies ?: v->leader->copy[v->nr].copies))
+	if (seen_votes(m->seen) && !m->witness &&
+	    data_voters(&g) <= (c->copies ?: v->leader->copy[v->nr].copies))
 		return -ESTALE;
 	if (member_is_in_use(v, m))
 		return -ETXTBSY;
@@ -341,6 +394,7 @@ int group_remove(struct volume *v, struct node *asker, const struct raftblk_chan
 	if (seen_votes(m->seen) && !has_majority(v, &g, v->leader))
 		return -EHOSTDOWN;
 	trace("v%u: member %u on n%u is removed", v->nr, m->id, m->machine);
+	witness_check_removal(v, m);
 	count.dropped++;
 	commit(v, &g);
 	return mishap() ? -ETIMEDOUT : 0;
@@ -351,8 +405,9 @@ bool group_resize(struct volume *v, struct node *asker, u64 size)
 	if (!can_change(v, asker) || size < v->size)
 		return false;
 	for_each_member(m, &v->group)
-		if (!answers(v, m, v->leader) ||
-		    copy_room(member_copy(v, m)->lv->bytes, v->log_bytes, v->extent) < size)
+		if (!m->witness &&
+		    (!answers(v, m, v->leader) ||
+		     copy_room(member_copy(v, m)->lv->bytes, v->log_bytes, v->extent) < size))
 			return false;
 	count.resized++;
 	v->size = size;
@@ -416,7 +471,7 @@ int group_unfence(struct volume *v, struct node *asker, struct node *user, u64 *
 
 void group_write(struct volume *v, struct node *n)
 {
-	if (!group_is_led(v) || !is_writing(v, n) || pause_is_on(v))
+	if (!group_is_led(v) || v->leader->witness || !is_writing(v, n) || pause_is_on(v))
 		return;
 	if (v->deleted)
 		wrong("n%u writes to v%u, which is deleted", n->id, v->nr);

@@ -89,6 +89,8 @@ static void spoil(struct replica *r)
 
 void lvs_fail(struct node *n)
 {
+	if (n->witness)
+		return;
 	trace("n%u: its thin pool fails", n->id);
 	n->thin_failed = n->has_thin;
 	for_each_replica(r, n) {
@@ -189,10 +191,19 @@ static void add_thin_pool(struct lvm_listing *l, struct node *n)
 	thin->zeroes = true;
 }
 
+static void add_logs(struct lvm_listing *l, struct lv *root, struct node *n)
+{
+	root->witness = true;
+	root->vg.free = witness_free_bytes(n);
+	for_each_replica(r, n)
+		l->lv[l->nr++] = *r->lv;
+}
+
 REPLACE(int, lvm_list, struct lvm_listing *l, const struct vg *vg)
 {
 	struct node *n = current->node;
 	int ret = hang();
+	struct lv *root;
 
 	if (strcmp(vg->id, group.id))
 		wrong("n%u acts on a listing that had no volume group", n->id);
@@ -206,12 +217,26 @@ REPLACE(int, lvm_list, struct lvm_listing *l, const struct vg *vg)
 	l->lv = malloc((3 + 2 * w.nr_volumes + w.nr_snapshots) * sizeof(*l->lv));
 	l->disk = malloc(sizeof(*l->disk));
 	l->disk[l->nr_disks++] = (struct pv){ group, "/dev/vdb", group.free, true };
-	add(l, LV_ROOT, "/dev/vg/" POOL "-root");
+	root = add(l, LV_ROOT, "/dev/vg/" POOL "-root");
+	if (n->witness)
+		add_logs(l, root, n);
 	if (n->has_thin)
 		add_thin_pool(l, n);
 	if (n->thin_repaired)
 		add(l, LV_OTHER, THIN_PATH "_meta0");
 	return EXIT_OK;
+}
+
+/* The tool asks this only for the role of its machine. */
+REPLACE(void, lvm_peek, struct lvm_listing *l, const struct vg *vg)
+{
+	struct node *n = current->node;
+
+	n->role_unseen |= ails(n, AIL_LVM_SILENT);
+	if (ails(n, AIL_LVM_SILENT))
+		return;
+	l->lv = malloc(sizeof(*l->lv));
+	add(l, LV_ROOT, "/dev/vg/" POOL "-root")->witness = n->witness;
 }
 
 REPLACE(int, lvm_search, struct lvm_listing *l)
@@ -229,6 +254,8 @@ REPLACE(bool, lvm_group_of, const char *device, struct vg *vg)
 
 REPLACE(int, lv_create_thin_pool, const struct lv *lv, u64 metadata_bytes)
 {
+	if (current->node->witness)
+		wrong("the witness n%u makes a thin pool", current->node->id);
 	if (begin())
 		return EXIT_ERROR;
 	current->node->has_thin = true;
@@ -243,13 +270,18 @@ static int begin_lvcreate(const struct lv *lv)
 
 	if (s ? !!n->image[s->nr].lv : n->copy[v->nr].lv || n->draft[v->nr].lv)
 		wrong("n%u makes %s a second time", n->id, lv->path);
+	witness_check_lv(n, lv);
 	if (begin())
 		return EXIT_ERROR;
 	if (w.lvcreate_ms)
 		process_sleep(w.lvcreate_ms);
-	if (!n->has_thin || n->thin_failed || ails(n, AIL_LVCREATE))
+	if (n->witness && witness_free_bytes(n) < lv->bytes) {
+		count.logs_refused++;
+		return refuse("the volume group has too little free space");
+	}
+	if ((!n->has_thin && !n->witness) || n->thin_failed || ails(n, AIL_LVCREATE))
 		return refuse("the thin pool takes no new volume");
-	if (ails(n, AIL_NEARLY_FULL) && threshold(n) < 100)
+	if (ails(n, AIL_NEARLY_FULL) && !n->witness && threshold(n) < 100)
 		return refuse("the thin pool has reached its threshold");
 	trace("n%u makes %s", n->id, lv->path);
 	return EXIT_OK;
@@ -258,12 +290,17 @@ static int begin_lvcreate(const struct lv *lv)
 REPLACE(int, lv_create, const struct lv *lv)
 {
 	struct volume *v = volume_of(lv->uuid);
-	struct replica *r = &current->node->copy[v->nr];
+	struct node *n = current->node;
+	struct replica *r = lv->kind == LV_DRAFT ? &n->draft[v->nr] : &n->copy[v->nr];
 
 	if (begin_lvcreate(lv))
 		return EXIT_ERROR;
-	room_check_new_copy(current->node, v);
-	*r = (struct replica){ .lv = lv_keep(lv), .volume = v, .filling = v->was_ready };
+	if (!n->witness)
+		room_check_new_copy(n, v);
+	*r = (struct replica){
+		.lv = lv_keep(lv), .volume = v, .filling = v->was_ready && !n->witness,
+		.stale = n->witness,
+	};
 	r->lv->active = !mishap();
 	return r->lv->active ? end() : killed();
 }
@@ -311,6 +348,8 @@ REPLACE(int, lv_extend, const struct lv *lv, u64 bytes)
 
 	if (!r)
 		return EXIT_ERROR;
+	if (current->node->witness)
+		wrong("n%u enlarges the log %s", current->node->id, lv->path);
 	if (bytes <= r->lv->bytes)
 		return refuse("the new size is not larger");
 	r->lv->bytes = bytes;
@@ -355,6 +394,15 @@ static void finish_draft(struct replica *draft, struct node *n)
 	*draft = (struct replica){ 0 };
 }
 
+static void finish_log(struct replica *draft, struct node *n)
+{
+	if (draft->stale)
+		wrong("n%u takes %s for a log, but it has an old superblock", n->id, draft->lv->path);
+	draft->lv->kind = LV_COPY;
+	n->copy[draft->volume->nr] = *draft;
+	*draft = (struct replica){ 0 };
+}
+
 /* It fails for long, so that tend wants to make a copy before it has succeeded. */
 static int note_repair(struct node *n)
 {
@@ -388,7 +436,7 @@ REPLACE(int, lv_retag, const struct lv *const *lvs, const struct lv *as)
 		spoil(r);
 	}
 	if (r->lv->kind == LV_DRAFT && as->kind == LV_COPY)
-		finish_draft(r, n);
+		(n->witness ? finish_log : finish_draft)(r, n);
 	return end();
 }
 

@@ -106,13 +106,13 @@ static void run_seed(void)
 	w.moves_copies = seed % 3 == 0;
 	w.loses_blocks = seed % 13 < 4;
 	w.crowded = seed % 17 < 4;
-	w.old_release = seed % 11 == 0 || seed % 7 == 0;
+	w.old_release = (seed % 11 == 0 && !w.has_witnesses) || seed % 7 == 0;
 	w.upgrade_at = seed % 7 == 0 ? rnd_range(60, 200) * SECOND : FOR_EVER;
 	faults_init();
 	root_init();
-	nodes_init(rnd_range(3, MACHINES));
+	nodes_init(w.has_witnesses ? witness_init() : rnd_range(3, MACHINES));
 	run_for(rnd_range(200, 900) * SECOND);
-	if (seed % 5 == 0)
+	if (seed % 5 == 0 || (w.has_witnesses && seed % 5 == 1))
 		verdict_check();
 	final();
 	if (seed % 50 == 1)
@@ -135,8 +135,9 @@ static bool seed_passes(struct counters *shared)
 	if (WIFSIGNALED(status))
 		printf("# seed %llu: %s\n", seed, strsignal(WTERMSIG(status)));
 	if (status)
-		printf("not ok - make -C tests/tend run SEED=%llu%s%s\n", seed,
-		       directed ? " DIRECTED=" : "", directed ? directed->name : "");
+		printf("not ok - make -C tests/tend run SEED=%llu%s%s%s\n", seed,
+		       w.has_witnesses ? " WITNESS=1" : "", directed ? " DIRECTED=" : "",
+		       directed ? directed->name : "");
 	return !status;
 }
 
@@ -147,7 +148,11 @@ static bool show_counters(void)
 
 #define SHOW(name) \
 	all &= !!count.name, printf("# %-20s %llu\n", #name, (unsigned long long)count.name);
-	COUNTERS(SHOW)
+	if (w.has_witnesses) {
+		WITNESS_COUNTERS(SHOW)
+	} else {
+		COUNTERS(SHOW)
+	}
 	return all;
 }
 
@@ -165,6 +170,8 @@ static bool parse(int argc, char **argv, unsigned long long *first, unsigned lon
 	tracing = argc > 1 && !strcmp(argv[1], "--trace");
 	argv += tracing;
 	argc -= tracing;
+	w.has_witnesses = argc == 4 && !strcmp(argv[3], "--witness");
+	argc -= w.has_witnesses;
 	if (argc == 5 && !strcmp(argv[3], "--directed") && choose_directed(argv[4]))
 		argc -= 2;
 	if (argc != 3)
@@ -193,7 +200,7 @@ REPLACE(int, main, int argc, char **argv)
 	}
 	if (!parse(argc, argv, &first, &last)) {
 		fprintf(stderr, "usage: %s [--trace] --seed N | --seeds [FIRST..]LAST "
-			"[--directed NAME]\n--list names the directed tests.\n", argv[0]);
+			"[--witness | --directed NAME]\n--list names the directed tests.\n", argv[0]);
 		return 2;
 	}
 	report = stdout;
@@ -210,7 +217,8 @@ REPLACE(int, main, int argc, char **argv)
 		failed++;
 	}
 	if (!failed)
-		printf("ok - seeds %llu to %llu%s%s\n", first, last, directed ? " of " : "",
+		printf("ok - seeds %llu to %llu%s%s\n", first, last,
+		       directed ? " of " : w.has_witnesses ? " with witnesses" : "",
 		       directed ? directed->name : "");
 	printf("%u passed, %u failed\n", passed, failed);
 	return !!failed;

@@ -7,7 +7,6 @@
 #include "snapshots.h"
 
 #define NO_MINOR	63
-#define VOTER		(RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW)
 
 int module_answer(struct nl *nl, int err)
 {
@@ -88,6 +87,7 @@ static void describe_leader(struct nl_volume *vol, const struct volume *v,
 	for_each_member(seen, g) {
 		struct nl_member *m = add_member(vol, seen->id, seen_votes(seen->seen));
 
+		m->flags |= seen->witness ? RAFTBLK_MEMBER_WITNESS : 0;
 		m->machine = seen->machine;
 		m->replaces = seen->replaces;
 		m->incomplete = seen->seen == SEEN_BEHIND || seen->seen == SEEN_ARRIVING;
@@ -128,8 +128,11 @@ static void describe_copy(struct nl_volume *vol, struct volume *v, const struct 
 	} else if (copy->state == COPY_UP && w.now < copy->deposed_until) {
 		describe_leader(vol, v, &copy->view);
 	} else {
+		struct nl_member *self = add_member(vol, copy->member, own && seen_votes(own->seen));
+
+		self->machine = n->id;
+		self->flags |= n->witness ? RAFTBLK_MEMBER_WITNESS : 0;
 		/* One voter stands for all others. */
-		add_member(vol, copy->member, own && seen_votes(own->seen))->machine = n->id;
 		if (!copy_votes_alone(v, n))
 			add_member(vol, v->next_id, true);
 	}
@@ -368,7 +371,7 @@ REPLACE(int, nl_verify, struct nl *nl, const struct group *group, bool repair, u
 {
 	struct volume *v = volume_at(minor_of(group));
 
-	if (!v || v->leader != current->node || mishap())
+	if (!v || v->leader != current->node || v->leader->witness || mishap())
 		return module_answer(nl, -EREMOTE);
 	count.verifies++;
 	v->verifier = v->leader;
@@ -382,6 +385,8 @@ static int attach(const struct volume *v, u32 minor)
 
 	if (!v || mishap())
 		return -EIO;
+	if (n->witness && !n->role_unseen)
+		wrong("the witness n%u gets a device of v%u", n->id, v->nr);
 	if (!n->device[v->nr].listed)
 		wrong("n%u gets a device of v%u, which it has not attached", n->id, v->nr);
 	if (n->device[v->nr].minor)

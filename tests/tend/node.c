@@ -65,6 +65,13 @@ void net_update(void)
 	root_update();
 }
 
+void node_join(struct node *n, bool witness)
+{
+	n->witness = witness;
+	n->in_pool = true;
+	node_boot(n);
+}
+
 void node_boot(struct node *n)
 {
 	trace("n%u boots", n->id);

@@ -76,7 +76,7 @@ REPLACE(void, memory_watch, struct memory *m, const struct sight *s, const struc
 	catalog_for_each(r, c, RECORD_VOLUME) {
 		u32 nr = volume_of(r->volume.uuid)->nr;
 
-		volume_for_each_place(place, &r->volume) {
+		volume_for_each_part(place, &r->volume) {
 			u32 i = place->machine - 1;
 
 			if (!is_fine(place->seen))
@@ -121,7 +121,8 @@ static bool fills(const struct sight *s, const struct pool_volume *v, u32 machin
 	if (volume_of(v->uuid)->deleted)
 		return false;
 	volume_for_each_place(q, v)
-		led |= q->own == OWN_WORKS && seen_votes(q->seen) && sight_hears(s, q->machine);
+		led |= q->own == OWN_WORKS && seen_votes(q->seen) && sight_hears(s, q->machine) &&
+		       !node_of(q->machine)->witness;
 	return led && v->state == VOLUME_READY && place && place->wanted &&
 	       place->seen <= SEEN_ARRIVING;
 }
@@ -136,7 +137,7 @@ static void check_chosen(const struct process *p, const struct record *chosen, u
 		if (r != chosen)
 			others += fills(p->sight, r < chosen ? &r->volume :
 					&stored.record[r - p->catalog->record].volume, machine);
-	if (others >= AT_ONCE)
+	if (others >= AT_ONCE && !node_of(machine)->witness)
 		wrong("n%u is chosen for a third rebuild at once", machine);
 	if (is_drained(&stored, machine) || !sight_hears(p->sight, machine))
 		wrong("n%u is chosen, although it is drained or away", machine);
@@ -149,10 +150,11 @@ static void check_revised(const struct process *p)
 
 		if (!old || v->state != VOLUME_READY)
 			continue;
-		volume_for_each_place(place, v) {
+		volume_for_each_part(place, v) {
+			bool witness = node_of(place->machine)->witness;
 			bool was_wanted = volume_wants(old, place->machine);
 
-			if (was_wanted && !place->wanted)
+			if (was_wanted && !place->wanted && (!witness || v->copies == 2))
 				check_given_up(p, volume_of(v->uuid)->nr, place);
 			if (!was_wanted && place->wanted && place->seen == SEEN_ABSENT)
 				check_chosen(p, r, place->machine);
@@ -221,9 +223,10 @@ static void check_volume(const struct process *writer, const struct record *old,
 		    !strcmp(r->volume.name, record->name))
 			wrong("two volumes are called %s", record->name);
 	volume_for_each_place(p, record) {
-		wanted += p->wanted;
+		wanted += p->wanted && !node_of(p->machine)->witness;
 		count.refused += p->own == OWN_REFUSED;
 	}
+	witness_stored(v, is_new ? NULL : &old->volume, record);
 	placement_stored(v, is_new ? NULL : &old->volume, record);
 	if (wanted > v->copies)
 		wrong("v%u wants too many machines", v->nr);
@@ -240,7 +243,8 @@ void oracle_stored(const struct process *p, const struct record *old, const stru
 		wrong("the record of v%u is written over", volume_of(old->volume.uuid)->nr);
 	if (new->kind == RECORD_VOLUME)
 		check_volume(p, old, &new->volume);
-	if (new->kind == RECORD_MACHINE &&
+	/* A witness joins only after the upgrade. */
+	if (new->kind == RECORD_MACHINE && !node_of(new->machine.id)->witness &&
 	    memcmp(new->stored + RECORD_BYTES - sizeof(machine_tail), machine_tail,
 		   sizeof(machine_tail)))
 		wrong("release 0.3 cannot read the record of n%u", new->machine.id);
@@ -337,6 +341,9 @@ void oracle_free(const struct volume *v, const struct node *n)
 {
 	const struct sight_member *m = copy_member(v, n);
 
+	/* A log without superblocks can never run, and has no data that a person could still read. */
+	if (n->witness && n->copy[v->nr].headless)
+		return;
 	/* An unusable copy never runs again, so the join stays a proof if its learner is dropped. */
 	if (!v->deleted && m && !n->copy[v->nr].outlived)
 		wrong("n%u frees its copy of v%u, which is a member", n->id, v->nr);
@@ -344,6 +351,7 @@ void oracle_free(const struct volume *v, const struct node *n)
 		blocks_check_renewed(v, n);
 	count.freed++;
 	count.renewed += !v->deleted && m;
+	count.logs_renewed += !v->deleted && m && n->witness;
 	count.freed_unasked += !v->deleted && !m && n->copy[v->nr].spoilt;
 }
 

@@ -21,12 +21,17 @@ static void disturb_leaving(void)
 	}
 }
 
+static u32 any_copies(void)
+{
+	return rnd_range(1, w.has_witnesses ? 3 : 5);
+}
+
 void placement_users_step(void)
 {
 	struct volume *v = &w.volume[rnd(w.nr_volumes)];
 
 	if (chance(30))
-		command_copies(any_machine(), v, rnd_range(1, 5));
+		command_copies(any_machine(), v, any_copies());
 	if (v->group.nr && chance(50))
 		command_move(any_machine(), v, v->group.member[rnd(v->group.nr)].machine,
 			     any_machine()->id);
@@ -39,17 +44,19 @@ void placement_users_step(void)
 
 static void check_new(const struct volume *v, const struct pool_volume *record)
 {
-	u32 present = 0;
+	u32 present = 0, voters = v->copies;
 
 	if (v->from)
 		return;
-	volume_for_each_place(p, record)
+	volume_for_each_place(p, record) {
 		present += current->heard >> (p->machine - 1) & 1;
-	if (2 * present <= v->copies || !(current->heard >> (record->founder - 1) & 1))
+		voters += node_of(p->machine)->witness;
+	}
+	if (2 * present <= voters || !(current->heard >> (record->founder - 1) & 1))
 		wrong("v%u is made without a majority, or without its founder", v->nr);
 	if (current->intent.to && !volume_wants(record, current->intent.to))
 		wrong("v%u gets no copy on the machine that was named", v->nr);
-	count.made_while_away += present < v->copies;
+	count.made_while_away += present < voters;
 	count.made_again += current->orders++ > 0;
 }
 
@@ -107,7 +114,8 @@ static void check_order(struct volume *v, const struct pool_volume *old,
 	    (volume_wants(new, meant->from) || !volume_wants(new, meant->to)))
 		wrong("another copy of v%u moves than was named", v->nr);
 	volume_for_each_place(p, new)
-		if (p->wanted && volume_wants(old, p->machine) && p->seen != SEEN_GOOD)
+		if (p->wanted && volume_wants(old, p->machine) && p->seen != SEEN_GOOD &&
+		    !node_of(p->machine)->witness)
 			wrong("v%u relies on the copy of n%u, which is not good", v->nr, p->machine);
 	check_snapshots(old, new);
 	count.more_copies += new->copies > old->copies;
@@ -188,8 +196,8 @@ static void check_done(const struct node *admin, const struct volume *v)
 		return;
 	}
 	for_each_member(m, &v->group)
-		done &= seen_votes(m->seen) && m->machine != meant->from;
-	if (!done || v->group.nr != (meant->copies ?: v->copies))
+		done &= m->witness ? v->copies > 1 : seen_votes(m->seen) && m->machine != meant->from;
+	if (!done || group_copies(v) != (meant->copies ?: v->copies))
 		wrong("'%s' succeeds, but has not done that", admin->command.line);
 }
 
@@ -235,9 +243,9 @@ void placement_final(struct node *admin)
 	if (v->was_ready && !v->deleted && !v->orphan) {
 		if (v->copies > 1 && chance(300))
 			check_stalled(admin, v);
-		command_copies(admin, v, rnd_range(1, 5));
+		command_copies(admin, v, any_copies());
 		check_done(admin, v);
-		placement_move(admin, v, v->group.member[0].machine, to->id);
+		placement_move(admin, v, group_holder(v, 0)->id, to->id);
 		check_done(admin, v);
 	}
 	for (u32 run = 1; run <= 2; run++) {

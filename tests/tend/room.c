@@ -31,6 +31,8 @@ u64 room_used(const struct node *n)
 {
 	u64 bytes = n->foreign_bytes;
 
+	if (n->witness)
+		return 0;
 	for_each_volume(v)
 		bytes += (n->copy[v->nr].lv ? room_used_by(&n->copy[v->nr]) : 0) +
 			 (w.crowded ? pinned(n, v) : 0);
@@ -115,6 +117,7 @@ void room_for_all(void)
 	for_each_machine(n) {
 		n->thin_bytes = max(n->thin_bytes, 200 * GIB);
 		n->foreign_bytes = 0;
+		n->log_room = VOLUMES;
 	}
 }
 
@@ -140,7 +143,7 @@ void room_final(void)
 
 	if (!v || v->copies < 3 || v->used < GIB / 4)
 		return;
-	n = node_of(v->group.member[0].machine);
+	n = group_holder(v, 0);
 	copy = &n->copy[v->nr];
 	lv_lose_copy(n, v);
 	for (u64 until = w.now + SLOW_FILL_MS; !copy->ready_at; run_for(SECOND))
@@ -166,7 +169,7 @@ void room_final(void)
 void room_final_snapshot(void)
 {
 	for_each_snapshot(s) {
-		struct node *n = any_machine();
+		struct node *n = any_server();
 		struct volume *v = s->volume;
 		struct replica *copy = &n->copy[v->nr];
 

@@ -50,9 +50,9 @@ static void trace_record(const struct record *r)
 	else if (r->kind == RECORD_SNAPSHOT)
 		trace_snapshot(&r->snapshot);
 	else if (r->kind == RECORD_MACHINE)
-		printf("\t\tn%u%s, %u %% full, trouble %u, error '%s'\n", r->machine.id,
-		       r->machine.drained ? " drained" : "", r->machine.space.data,
-		       r->machine.space.trouble, r->machine.error);
+		printf("\t\tn%u%s%s, %u %% full, trouble %u, error '%s'\n", r->machine.id,
+		       r->machine.witness ? " witness" : "", r->machine.drained ? " drained" : "",
+		       r->machine.space.data, r->machine.space.trouble, r->machine.error);
 }
 
 static void put(u32 slot, const u8 *bytes)
@@ -272,6 +272,18 @@ void root_damage(void)
 	put(slot, bytes);
 	manifest_loosen(&manifest, &stored);
 	count.damaged++;
+}
+
+/* The record of @n was damaged, and an administrator has given it up. */
+void root_lose_machine(const struct node *n)
+{
+	u8 bytes[RECORD_BYTES];
+
+	record_encode(&(struct record){ .kind = RECORD_FREE }, pool_uuid, bytes);
+	catalog_for_each(r, &stored, RECORD_MACHINE)
+		if (r->machine.id == n->id)
+			put(r - stored.record, bytes);
+	manifest_loosen(&manifest, &stored);
 }
 
 /* An administrator gives the damaged records up. */

@@ -16,7 +16,7 @@ struct volume *story_volume(void)
 /* One machine makes all new volumes, and its LVM needs 50 s for each. */
 void story_busy_machine(void)
 {
-	struct node *on = any_machine();
+	struct node *on = any_server();
 	char id[12];
 	u32 nr = 0;
 
@@ -69,7 +69,7 @@ void story_other_writer(struct node *admin)
 
 	if (!v || v->upgraded || v->group.nr < 2)
 		return;
-	writer = node_of(v->group.member[0].machine);
+	writer = group_holder(v, 0);
 	await_command(writer);
 	command_attach(writer, v);
 	await_command(writer);

@@ -38,6 +38,9 @@ static enum raftblk_cause ask_judge(finding_fn *found)
 
 static bool is_healthy(const struct node *n)
 {
+	/* The disk and the room of a witness matter only to the volumes that need them. */
+	if (n->witness)
+		return reaches(admin, n) && !ails(n, AIL_LVM_SILENT);
 	return reaches(admin, n) && !n->thin_failed && !ails(n, AIL_DISK) && !ails(n, AIL_FULL) &&
 	       !ails(n, AIL_NEARLY_FULL) && !ails(n, AIL_LVM_SILENT) &&
 	       room_used(n) < n->thin_bytes / 100 * 81;
@@ -48,7 +51,8 @@ static u32 good_copies(const struct volume *v)
 	u32 nr = 0;
 
 	for_each_member(m, &v->group)
-		nr += v->leader && m->seen == SEEN_GOOD && member_copy(v, m)->writes == v->writes;
+		nr += v->leader && !m->witness && m->seen == SEEN_GOOD &&
+		      member_copy(v, m)->writes == v->writes;
 	return nr;
 }
 
@@ -70,6 +74,8 @@ static bool volume_is_true(const struct pool_volume *record)
 
 	if (f.cause == RAFTBLK_CAUSE_NONE && good_copies(v) < v->copies)
 		return complain("v%u is ok, but lacks a copy", v->nr);
+	if (f.cause == RAFTBLK_CAUSE_NONE && witness_is_missing(v))
+		return complain("v%u is ok, but lacks its witness", v->nr);
 	for_each_member(m, &v->group)
 		if (f.cause == RAFTBLK_CAUSE_NONE && blocks_are_lost(member_copy(v, m)))
 			return complain("v%u is ok, but n%u has lost a block", v->nr, m->machine);
@@ -81,7 +87,8 @@ static bool volume_is_true(const struct pool_volume *record)
 		if (c->advice == ADVICE_ADD_MACHINE && has_machines(record))
 			return complain("v%u needs no other machine", v->nr);
 		for (u32 i = 0; c->advice == ADVICE_RESCUE && i < c->on.nr; i++)
-			if (node_of(c->on.id[i])->copy[v->nr].state != COPY_UP)
+			if (node_of(c->on.id[i])->copy[v->nr].state != COPY_UP ||
+			    node_of(c->on.id[i])->witness)
 				return complain("n%u cannot rescue v%u", c->on.id[i], v->nr);
 	}
 	return true;
@@ -154,8 +161,23 @@ static void remove_gone(struct node *n)
 	command_remove(admin, n);
 }
 
+static void follow_on_witness(struct node *n, enum pool_advice advice, const struct volume *v)
+{
+	if (advice == ADVICE_ADD_WITNESS_DISK) {
+		count.log_room_advised++;
+		n->log_room++;
+		n->ails_until[AIL_FULL] = n->ails_until[AIL_NEARLY_FULL] = 0;
+	}
+	if (advice == ADVICE_CHECK_WITNESS || advice == ADVICE_MEND_DISK)
+		n->ails_until[AIL_DISK] = 0;
+	if (advice == ADVICE_CHECK_WITNESS)
+		n->copy[v->nr].unusable = n->copy[v->nr].spoilt;
+}
+
 static void follow_on(struct node *n, enum pool_advice advice, const struct volume *v)
 {
+	if (n->witness)
+		follow_on_witness(n, advice, v);
 	if (advice == ADVICE_START)
 		start(n);
 	else if (advice == ADVICE_REPLACE_DISK && n->gone)
@@ -172,7 +194,8 @@ static void follow_on(struct node *n, enum pool_advice advice, const struct volu
 		n->ails_until[AIL_NEARLY_FULL] = 0;
 	else if (advice == ADVICE_REPAIR_THIN && n->thin_failed)
 		thin_pool_repair(n);
-	else if (advice == ADVICE_REPAIR_THIN || advice == ADVICE_ACTIVATE_THIN)
+	else if (advice == ADVICE_REPAIR_THIN || advice == ADVICE_ACTIVATE_THIN ||
+		 advice == ADVICE_CHECK_LVM)
 		n->ails_until[AIL_DISK] = n->ails_until[AIL_LVM_SILENT] = 0;
 	else if (advice == ADVICE_CHECK_DISK || advice == ADVICE_ASK_MACHINE)
 		n->copy[v->nr].unusable = n->copy[v->nr].spoilt;
@@ -199,13 +222,13 @@ static void follow_on_room(const struct finding *f, const struct clause *c)
 			command_snapshot_give_up(admin, s, n);
 }
 
-static bool add_machine(void)
+static bool add_machine(bool witness)
 {
 	for_each_machine(n) {
 		if (n->in_pool || n->gone)
 			continue;
-		n->in_pool = true;
-		node_boot(n);
+		n->large_sectors &= !witness;
+		node_join(n, witness);
 		return true;
 	}
 	return false;
@@ -222,11 +245,29 @@ static void give_up(const struct finding *f)
 			delete_if_hopeless(admin, volume_of(r->volume.uuid));
 }
 
+/* The model has few machines.  Without another one, the witness gets a disk with small sectors. */
+static void add_witness(const struct volume *v)
+{
+	for_each_machine(n)
+		if (witness_is_fit(n, v))
+			return;
+	if (add_machine(true))
+		return;
+	for_each_machine(n) {
+		if (!n->witness || !n->runs)
+			continue;
+		n->large_sectors = false;
+		node_power_off(n, w.now);
+	}
+}
+
 static void follow(const struct finding *f, void *unused)
 {
 	struct volume *v = f->volume ? volume_of(f->volume->uuid) : NULL;
 
 	trace("%s: %s. Next: %s", f->name ?: POOL, report_words(f).why, report_words(f).next);
+	if (catalog_is_witness(&stored, f->machine) && strstr(report_words(f).why, "thin pool"))
+		wrong("status speaks of a thin pool on the witness n%u", f->machine);
 	for_each_clause(c, &f->advice) {
 		/* Any order has to work. */
 		if (chance(500))
@@ -245,8 +286,10 @@ static void follow(const struct finding *f, void *unused)
 			root_rescue();
 		else if (c->advice == ADVICE_RESCUE || c->advice == ADVICE_RESTORE ||
 			 c->advice == ADVICE_DELETE || c->advice == ADVICE_ASK_COPY ||
-			 (c->advice == ADVICE_ADD_MACHINE && !add_machine()))
+			 (c->advice == ADVICE_ADD_MACHINE && !add_machine(false)))
 			give_up(f);
+		else if (c->advice == ADVICE_ADD_WITNESS)
+			add_witness(v);
 	}
 }
 

@@ -30,6 +30,7 @@
 #define SECOND		1000ULL
 #define FOR_EVER	(~0ULL)
 #define GIB		(1ULL << 30)
+#define VOTER		(RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW)
 #define POOL		"tank"
 #define POOL_UUID	"01000000-0000-0000-0000-000000000000"
 
@@ -62,6 +63,7 @@
  * @outlived: while it was down, its group has committed a join that replaces it
  * @old: it is from an older image of its machine's disk, and was the only voter then
  * @brought_back: it had been freed, and an older image has it
+ * @stale: it is a new log, and its extents still have the superblock of an earlier one
  * @unstarted: it was made from a snapshot, and has never run
  * @filled, @lacks_block, @unreadable_until, @noticed_at: see blocks.c
  * @filling, @used: it is being filled from the others, and has taken so many bytes
@@ -84,6 +86,7 @@ struct replica {
 	bool outlived;
 	bool old;
 	bool brought_back;
+	bool stale;
 	bool unstarted;
 	bool filled;
 	bool lacks_block;
@@ -309,6 +312,9 @@ enum ailment {
 
 /**
  * struct node - a machine or the client
+ * @witness: its root has the tag of a witness
+ * @role_unseen: neither the catalog nor LVM could tell a command whether it is one
+ * @log_room: how many logs fit into the volume group of a witness
  * @gone: it will never run again
  * @reaches, @knows: a bit for each node that it can talk to, and that it believes in the pool
  * @lost_at: when it last reached each node
@@ -326,6 +332,9 @@ struct node {
 	u32 nr;
 	u32 id;
 	u16 port;
+	bool witness;
+	bool role_unseen;
+	u32 log_room;
 	bool in_pool;
 	bool runs;
 	bool gone;
@@ -363,6 +372,7 @@ struct node {
 /**
  * struct world - all of one seed
  * @calm: the faults have ended
+ * @has_witnesses: some machines are witnesses, or will join as such
  * @takes_snapshots: its users do, and make clones and rollbacks
  * @moves_copies: its users do, change their number, and say where they should be
  * @loses_blocks: its disks cannot read a block for a while
@@ -378,6 +388,7 @@ struct node {
 struct world {
 	u64 now;
 	bool calm;
+	bool has_witnesses;
 	bool takes_snapshots;
 	bool moves_copies;
 	bool loses_blocks;
@@ -484,8 +495,14 @@ static inline bool mishap(void)
 	X(verifies) X(blocks_found) X(busy_creates) X(images_accepted) X(differing_kept) \
 	X(copies_parked)
 
+/* The same for the seeds with witnesses, which need not move the counters above. */
+#define WITNESS_COUNTERS(X) \
+	X(witnesses_late) X(witnesses_joined) X(witnesses_replaced) X(witnesses_dropped) \
+	X(witnesses_led) X(logs_renewed) X(logs_refused) X(log_room_advised) X(ready_with_witness) \
+	X(witnesses_at_end)
+
 #define AS_FIELD(name) u64 name;
-extern struct counters { COUNTERS(AS_FIELD) } count;
+extern struct counters { COUNTERS(AS_FIELD) WITNESS_COUNTERS(AS_FIELD) } count;
 
 #define trace(format, ...) \
 	((void)(tracing && fprintf(report, "%9.3f " format "\n", w.now / 1000.0, ##__VA_ARGS__)))
@@ -497,6 +514,7 @@ void run_for_a_moment(void);
 void nodes_init(u32 machines);
 void net_update(void);
 struct raftblk_addr node_address(const struct node *n);
+void node_join(struct node *n, bool witness);
 void node_boot(struct node *n);
 void node_power_off(struct node *n, u64 until);
 bool root_survives_without(const struct node *n);
@@ -544,12 +562,17 @@ void root_init(void);
 int root_open(bool exclusive);
 void root_close(const struct process *p);
 void root_damage(void);
+void root_lose_machine(const struct node *n);
 void root_rescue(void);
 
 /* group.c.  A request that returns false may have been carried out. */
 struct replica *member_copy(const struct volume *v, const struct sight_member *m);
 const struct sight_member *copy_member(const struct volume *v, const struct node *n);
 bool copy_votes_alone(const struct volume *v, const struct node *n);
+/* The members with data, whether they vote or not. */
+u32 group_copies(const struct volume *v);
+/* The machine of the member with data that has this number among those. */
+struct node *group_holder(const struct volume *v, u32 nr);
 void group_found(struct volume *v, struct node *n, u64 size);
 void group_clone(struct volume *v);
 void group_step(struct volume *v);
@@ -560,7 +583,7 @@ bool group_can_ask(struct volume *v, const struct node *asker);
 /* Return the id that the next member will get, or 0.  A deposed leader may answer. */
 u32 group_list(struct volume *v, struct node *asker, struct sight_group *g);
 /* Return the new member's id, or 0. */
-u32 group_join(struct volume *v, struct node *n, u32 replaces);
+u32 group_join(struct volume *v, struct node *n, u32 replaces, bool witness);
 /* Return 0 or -errno. */
 int group_remove(struct volume *v, struct node *asker, const struct raftblk_change *c);
 bool group_resize(struct volume *v, struct node *asker, u64 size);
@@ -605,6 +628,25 @@ void room_crowd(struct node *n, const struct volume *v);
 void room_watch_rebuild(const struct node *n, const struct volume *v);
 void room_final(void);
 void room_final_snapshot(void);
+
+/* witness.c */
+
+/* Choose the roles of the first machines.  Return how many those are. */
+u32 witness_init(void);
+void witness_step(void);
+/* What the volume group of the witness @n has free. */
+u64 witness_free_bytes(const struct node *n);
+/* Could @n have a witness of @v that works? */
+bool witness_is_fit(const struct node *n, const struct volume *v);
+/* @old is NULL for the first record of @v. */
+void witness_stored(const struct volume *v, const struct pool_volume *old,
+		    const struct pool_volume *new);
+void witness_check_lv(const struct node *n, const struct lv *lv);
+void witness_check_join(const struct volume *v, const struct node *n, u32 replaces, bool witness);
+void witness_check_removal(const struct volume *v, const struct sight_member *m);
+/* Should @v have a good witness now, and has none? */
+bool witness_is_missing(const struct volume *v);
+bool witnesses_are_right(const struct volume *v);
 
 /* stories.c */
 struct volume *story_volume(void);
@@ -652,6 +694,7 @@ void disk_replace(struct node *old);
 void thin_pool_repair(struct node *n);
 void users_step(void);
 struct node *any_machine(void);
+struct node *any_server(void);
 struct node *any_node(void);
 void spoil_copy(struct node *n, const struct volume *v);
 
