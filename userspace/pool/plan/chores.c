@@ -99,6 +99,14 @@ static u32 member_to_drop(const struct pool_volume *v, const struct sight_group 
 	return good >= v->copies ? spare ?: witness : 0;
 }
 
+static bool is_witness(const struct sight_group *g, u32 id)
+{
+	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++)
+		if (m->id == id)
+			return m->witness;
+	return false;
+}
+
 static bool all_have_room(const struct pool_volume *v, const struct sight_group *g)
 {
 	for (const struct sight_member *m = g->member; m < g->member + g->nr; m++) {
@@ -144,8 +152,10 @@ static bool needs_verify(const struct list *l, const struct sight_copy *copy, u3
 static void add_for_group(struct list *l, const struct pool_volume *v,
 			  const struct sight_copy *copy)
 {
-	u32 spare = lost_by_all(l->s, l->c, v) ? 0 : member_to_drop(v, &copy->group);
+	u32 spare = member_to_drop(v, &copy->group);
 
+	if (lost_by_all(l->s, l->c, v) && !is_witness(&copy->group, spare))
+		spare = 0;
 	if (copy->lacks_features && all_answer(&copy->group))
 		add(l, CHORE_UPGRADE, v->uuid, 0);
 	if (spare && !needs_verify(l, copy, spare))
@@ -195,7 +205,7 @@ static bool may_renew(const struct list *l, const struct pool_volume *v,
 	return copy->state <= COPY_DOWN && memory_is_unusable(l->m, copy->uuid) && v &&
 	       volume_wants(v, s->self) && s->knows_copies && !s->space.trouble &&
 	       l->rebuilds < REBUILDS_AT_ONCE && has_room(l, v) && others_are_good(s, v) &&
-	       !lost_by_all(s, l->c, v);
+	       (s->witness || !lost_by_all(s, l->c, v));
 }
 
 /* Is @copy new, and still getting its data? */

@@ -66,11 +66,28 @@ static bool is_bad(const struct place *p)
 	       (p->seen == SEEN_ABSENT || p->seen == SEEN_SILENT || p->seen == SEEN_BAD);
 }
 
-/* Each machine counts for each volume, because leaders may change more often than copies do. */
-static void watch_volume(struct memory *m, const struct pool_volume *v, u64 recovered_ms, u64 now)
+/* The record forgets a machine that was replaced, but the group still counts its copy. */
+static u32 count_former_voters(const struct sight *s, const struct pool_volume *v)
 {
+	const struct sight_copy *copy = sight_copy(s, v->uuid);
+	u32 nr = 0;
+
+	for (u32 i = 0; copy && copy->leads && i < copy->group.nr; i++) {
+		const struct sight_member *m = &copy->group.member[i];
+
+		nr += !m->witness && seen_votes(m->seen) && !sight_machine(s, m->machine) &&
+		      !volume_place(v, m->machine);
+	}
+	return nr;
+}
+
+/* Each machine counts for each volume, because leaders may change more often than copies do. */
+static void watch_volume(struct memory *m, const struct sight *s, const struct pool_volume *v,
+			 u64 recovered_ms)
+{
+	u64 now = s->now;
 	struct recall *r = recall_of(m, v->uuid, now), before = *r;
-	u32 nr = 0, voters = 0;
+	u32 nr = 0, voters = count_former_voters(s, v);
 
 	memset(r->bad, 0, sizeof(r->bad));
 	volume_for_each_part(p, v) {
@@ -150,8 +167,8 @@ void memory_watch(struct memory *m, const struct sight *s, const struct catalog 
 			memory_note_filling(m, copy->uuid, max(s->now, s->space_at));
 	if (c)
 		catalog_for_each(r, c, RECORD_VOLUME)
-			watch_volume(m, &r->volume,
-				     min_t(u64, catalog_replace_after(c), RECOVERED_MS), s->now);
+			watch_volume(m, s, &r->volume,
+				     min_t(u64, catalog_replace_after(c), RECOVERED_MS));
 }
 
 u64 memory_bad_ms(const struct memory *m, const struct sight *s, const struct pool_volume *v,

@@ -31,11 +31,13 @@ static bool judge_unfit(struct finding *f, u32 machine)
 
 static void judge_missing(struct finding *f)
 {
+	bool explained = false;
+
 	worsen(f, RAFTBLK_CAUSE_FEW_COPIES);
 	sight_for_each_machine(m, f->pool->sight)
-		if (judge_unfit(f, m->id))
-			return;
-	state(f, CONDITION_WITNESS_MISSING);
+		explained |= judge_unfit(f, m->id);
+	if (!explained)
+		state(f, CONDITION_WITNESS_MISSING);
 }
 
 static void judge_wanted(struct finding *f, const struct place *p, enum place_state state)
