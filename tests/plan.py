@@ -141,7 +141,7 @@ CI = Suite(
      sim('snapshots', 'snapshots SEEDS=200'),
      sim('snapshots-witness', 'snapshots-witness SEEDS=60'),
      sim('backup', 'backup SEEDS=50'),
-     make('tend', 'tend', f'JOBS={JOBS} run directed planted')],
+     make('tend', 'tend', f'JOBS={JOBS} run witness directed planted')],
     leaves='most scenarios, upgrades, the debug kernel, other kernels and long simulations to '
            '`make test-all`',
     budget=2400)
@@ -223,4 +223,5 @@ ALL = Suite('all', [
     *in_parts('sim-snapshots', 'snapshots', 20000),
     *in_parts('sim-snapshots-witness', 'snapshots-witness', 20000),
     *in_parts('sim-backup', 'backup', 20000),
-    make('tend', 'tend', f'JOBS={JOBS} run directed planted SEEDS=20000 DIRECTED_SEEDS=500')])
+    make('tend', 'tend', f'JOBS={JOBS} run witness directed planted SEEDS=20000 '
+                         'WITNESS_SEEDS=20000 DIRECTED_SEEDS=500')])

@@ -332,13 +332,96 @@ static void witness_forgotten(void)
 	node_boot(N3);
 }
 
+/* N2 comes back with a new disk, and its old copy still votes.  The volume is to have one copy. */
+static void witness_former_voter(void)
+{
+	struct volume *v;
+
+	begin_with_witness();
+	v = create(2, "1,2");
+	w.node[3].ails_until[AIL_LVM_SILENT] = FOR_EVER;
+	disk_replace(N2);
+	run_for(SETTLE_MS);
+	command_copies(N1, v, 1);
+	must(N1);
+}
+
+/* Both copies have lost a block.  No witness has it, so a log is made again, and can leave. */
+static void witness_lost_blocks(void)
+{
+	struct replica *log;
+	struct volume *v;
+
+	begin_with_witness();
+	v = create(2, "1,2");
+	log = &N3->copy[v->nr];
+	blocks_lose_all(v);
+	run_for(SETTLE_MS);
+	log->spoilt = log->unusable = true;
+	module_stop(log);
+	run_until(!log->spoilt && votes(v, N3));
+	node_power_off(N3, w.now);
+	drain(N1, N3);
+	run_until(v->group.nr == 2);
+	blocks_rewrite(v);
+}
+
+/*
+ * A volume goes from three copies to two, and gets its witness before the third copy has left.
+ * Then one of the other two dies.  The witness does not make up for it, so the third copy stays.
+ */
+static void witness_is_no_copy(void)
+{
+	struct node *dying = NULL;
+	struct volume *v;
+
+	begin_with_witness();
+	node_join(&w.node[3], false);
+	run_for(SETTLE_MS);
+	v = create(3, "1,2,4");
+	v->differs = true;
+	command_copies(N3, v, 2);
+	run_until(v->copies == 2);
+	process_end(&N3->command);
+	run_until(votes(v, N3));
+	for_each_machine(n)
+		if (!n->witness && n != v->leader && is_wanted(v, n))
+			dying = n;
+	node_power_off(dying, w.now);
+	v->differs = v->found_differing = false;
+	run_for(3 * SETTLE_MS);
+	node_boot(dying);
+}
+
+static bool has_left(const struct volume *v, const struct node *n)
+{
+	return or_zero(volume_place(catalog_volume(&stored, v->uuid), n->id), seen) == SEEN_ABSENT;
+}
+
+/* The second copy has left, and then no tend works.  The only copy still needs the witness. */
+static void witness_lingers(void)
+{
+	struct volume *v;
+
+	begin_with_witness();
+	v = create(2, "1,2");
+	command_copies(N1, v, 1);
+	run_until(has_left(v, N1) || has_left(v, N2));
+	stall_tend(N1);
+	stall_tend(N2);
+	if (!await_command(N1) && v->group.nr != 1)
+		wrong("'%s' succeeds while the witness votes", N1->command.line);
+}
+
 #define DIRECTED(name) { #name, name }
 
 const struct directed directed_tests[] = {
 	DIRECTED(silent_lvm), DIRECTED(unlisted_voter), DIRECTED(set_back_untagged),
 	DIRECTED(two_losses), DIRECTED(filled_unseen), DIRECTED(started_unseen),
 	DIRECTED(small_copy_damaged), DIRECTED(stopped_unreported), DIRECTED(default_copies),
-	DIRECTED(witness_outlasts_copy), DIRECTED(witness_forgotten), { NULL },
+	DIRECTED(witness_outlasts_copy), DIRECTED(witness_forgotten),
+	DIRECTED(witness_former_voter), DIRECTED(witness_lost_blocks),
+	DIRECTED(witness_is_no_copy), DIRECTED(witness_lingers), { NULL },
 };
 
 void directed_run(const struct directed *test)

@@ -121,7 +121,7 @@ static bool volume_is_right(const struct volume *v, bool tidied)
 	if (v->orphan)
 		return true;
 	if (record && !v->deleted) {
-		if (!tidied && (!has_hope(v, record) || storm_lasts()))
+		if (!tidied && (!has_hope(v, record) || storm_lasts() || witness_awaits_repair(v)))
 			return true;
 		if (!group_is_whole(v, record))
 			return false;
@@ -184,6 +184,7 @@ static void tidy(void)
 	for_each_volume(v)
 		delete_if_hopeless(admin, v);
 	tidy_lost_snapshots(admin);
+	witness_repair_disks();
 	for_each_node(n)
 		if (n->in_pool && n->gone && chance(500))
 			command_remove(admin, n);

@@ -53,6 +53,7 @@ static struct lv *lv_keep(const struct lv *lv)
 void lv_lose_copy(struct node *n, const struct volume *v)
 {
 	trace("v%u: n%u loses its copy", v->nr, n->id);
+	n->lost_minors |= 1ULL << n->copy[v->nr].minor;
 	module_forget(n, v);
 	room_pin(n, v);
 	n->copy[v->nr] = (struct replica){ 0 };

@@ -170,6 +170,8 @@ static void add_all(struct nl_volume **list, const struct node *n)
 			add_volume(list, v, n, copy);
 	}
 	current->ended = 0;
+	if (is_tend(current))
+		current->node->lost_minors = 0;
 }
 
 /* A name finds no copy without a device. */
@@ -259,6 +261,9 @@ void module_step(void)
 
 			if (!v->upgraded || !copy->minor || copy->minor != n->device[v->nr].minor ||
 			    !hands_over_now(copy))
+				continue;
+			/* The real module would keep the number of a lost copy until tend ends it. */
+			if (n->lost_minors >> free_minor(n) & 1 && w.has_witnesses)
 				continue;
 			trace("v%u: the device of n%u moves to a client", v->nr, n->id);
 			count.handed_over++;

@@ -162,6 +162,27 @@ bool witness_is_missing(const struct volume *v)
 	return false;
 }
 
+bool witness_awaits_repair(const struct volume *v)
+{
+	bool fails = false;
+
+	for_each_machine(n) {
+		if (witness_is_fit(n, v))
+			return false;
+		fails |= n->witness && n->copy[v->nr].spoilt && !n->copy[v->nr].unusable;
+	}
+	return fails && v->copies == 2 && v->group.nr > group_copies(v) + 1;
+}
+
+/* The disk reads again, and shows that the log is damaged. */
+void witness_repair_disks(void)
+{
+	for_each_machine(n)
+		for_each_volume(v)
+			if (n->witness && witness_awaits_repair(v))
+				n->copy[v->nr].unusable = n->copy[v->nr].spoilt;
+}
+
 bool witnesses_are_right(const struct volume *v)
 {
 	u32 nr = v->group.nr - group_copies(v);

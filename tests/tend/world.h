@@ -323,6 +323,7 @@ enum ailment {
  * @refuses_tags: its LVM cannot change the tags of a thin volume
  * @foreign_bytes: what others have written into its thin pool
  * @started: 'raftblk up' has run since the boot
+ * @lost_minors: a bit for each minor number whose copy was lost since tend has listed them
  * @lock, @lock_text: the holder of the file lock, and what the file says
  * @storm_at, @bad_at: when its tend last saw a storm, and last read that a place was not fine
  * @fine_at, @recovered_at: when it first read that the place was fine again, and when it last read
@@ -359,6 +360,7 @@ struct node {
 	struct replica draft[VOLUMES];
 	struct replica image[SNAPSHOTS];
 	struct attachment device[VOLUMES];
+	u64 lost_minors;
 	struct process *lock;
 	int lock_text;
 	struct process tend;
@@ -646,6 +648,9 @@ void witness_check_join(const struct volume *v, const struct node *n, u32 replac
 void witness_check_removal(const struct volume *v, const struct sight_member *m);
 /* Should @v have a good witness now, and has none? */
 bool witness_is_missing(const struct volume *v);
+/* Does the witness of @v wait for a person who mends its disk? */
+bool witness_awaits_repair(const struct volume *v);
+void witness_repair_disks(void);
 bool witnesses_are_right(const struct volume *v);
 
 /* stories.c */

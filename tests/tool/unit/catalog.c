@@ -386,6 +386,78 @@ static void test_former_id(void)
 	      "and does not spare it the next check");
 }
 
+/* Machine 2 is a witness.  Return a volume whose record lists it between the two copies. */
+static struct pool_volume *volume_with_witness(struct catalog *pool)
+{
+	struct record *r;
+	u8 bytes[RECORD_BYTES];
+
+	pool->nr = 0;
+	catalog_machine_add(pool, 2)->witness = true;
+	r = catalog_add(pool, RECORD_VOLUME);
+	r->volume = (struct pool_volume){ .name = "db", .state = VOLUME_READY, .copies = 2 };
+	for (u32 machine = 1; machine <= 3; machine++)
+		*volume_place_add(&r->volume, machine) = (struct place){
+			machine, .wanted = true, .seen = SEEN_GOOD,
+		};
+	record_encode(r, b.pool, bytes);
+	record_decode(r, b.pool, bytes);
+	catalog_settle(pool);
+	return &r->volume;
+}
+
+static void test_witness_place(void)
+{
+	static struct catalog pool;
+	struct pool_volume *v = volume_with_witness(&pool);
+	struct record *r = &pool.record[1], plain = *r;
+	u8 bytes[RECORD_BYTES], as_copies[RECORD_BYTES];
+
+	check(v->nr_places == 2 && v->nr_witnesses == 1 && v->place[1].machine == 3 &&
+	      v->place[2].machine == 2, "the place of a witness is sorted behind those of copies");
+	plain.volume.nr_places = 3;
+	plain.volume.nr_witnesses = 0;
+	record_encode(&plain, b.pool, as_copies);
+	record_encode(r, b.pool, bytes);
+	check(!memcmp(bytes, as_copies, sizeof(bytes)), "it is stored like that of a copy");
+	check(v->nr_places == 2 && v->nr_witnesses == 1, "storing leaves it a witness's place");
+	record_decode(r, b.pool, bytes);
+	catalog_settle(&pool);
+	check(r->kind == RECORD_VOLUME && !record_encode(r, b.pool, bytes) && v->nr_witnesses == 1,
+	      "a record with a witness keeps its bytes when it is read and stored again");
+	volume_place_add(v, 4);
+	volume_place_remove(v, volume_place(v, 1));
+	check(v->nr_places == 2 && place_is_witness(v, volume_place(v, 2)) &&
+	      volume_wants(v, 2) && !volume_wants_copy(v, 2), "copies come and go before it");
+	catalog_note_witness(&pool, 3);
+	check(v->nr_places == 1 && v->nr_witnesses == 2, "a role that is noted late moves a place");
+}
+
+static void test_majority(void)
+{
+	static struct catalog pool;
+	struct pool_volume *v = volume_with_witness(&pool);
+	const u32 first = 1, second = 2, witness = 4;
+
+	check(volume_is_majority(v, first | witness, VOTERS_SEEN) &&
+	      volume_is_majority(v, first | second, VOTERS_PLANNED) &&
+	      !volume_is_majority(v, first, VOTERS_SEEN) &&
+	      !volume_is_majority(v, witness, VOTERS_PLANNED),
+	      "any two of two copies and a witness are a majority");
+	v->place[0].seen = v->place[1].seen = SEEN_ABSENT;
+	check(!volume_is_majority(v, witness, VOTERS_SEEN), "a majority needs a copy");
+	v->place[0].seen = SEEN_GOOD;
+	v->place[2].seen = SEEN_ARRIVING;
+	check(volume_is_majority(v, first, VOTERS_SEEN) &&
+	      !volume_is_majority(v, first, VOTERS_PLANNED), "one voter is not a majority of the plan");
+	v->copies = 3;
+	check(!volume_is_majority(v, first | second, VOTERS_PLANNED), "a wanted witness is planned");
+	v->place[2].wanted = false;
+	check(volume_is_majority(v, first | second, VOTERS_PLANNED), "one that leaves is not");
+	v->from[0] = v->nr_cloners = 1;
+	check(volume_is_majority(v, first, VOTERS_FIRST), "a clone begins with its founders alone");
+}
+
 void test_catalog(void)
 {
 	disk_make(&good);
@@ -399,4 +471,6 @@ void test_catalog(void)
 	test_former_id();
 	test_profiles();
 	test_stored_bytes();
+	test_witness_place();
+	test_majority();
 }
