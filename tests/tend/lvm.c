@@ -281,7 +281,7 @@ static int begin_lvcreate(const struct lv *lv)
 		return refuse("the volume group has too little free space");
 	}
 	if ((!n->has_thin && !n->witness) || n->thin_failed || ails(n, AIL_LVCREATE))
-		return refuse("the thin pool takes no new volume");
+		return refuse("the new volume is refused");
 	if (ails(n, AIL_NEARLY_FULL) && !n->witness && threshold(n) < 100)
 		return refuse("the thin pool has reached its threshold");
 	trace("n%u makes %s", n->id, lv->path);
