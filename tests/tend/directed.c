@@ -413,6 +413,26 @@ static void witness_lingers(void)
 		wrong("'%s' succeeds while the witness votes", N1->command.line);
 }
 
+/* N2 misses more than the log of the witness holds.  It comes back when N1 is dead. */
+static void witness_wrapped(void)
+{
+	struct volume *v;
+
+	begin_with_witness();
+	v = create(2, "1,2");
+	command_attach(N1, v);
+	must(N1);
+	N1->device[v->nr].open = true;
+	node_power_off(N2, w.now);
+	for (u32 i = 0; i < 60; i++, run_for(SECOND))
+		group_write(v, N1);
+	node_power_off(N1, FOR_EVER);
+	node_boot(N2);
+	run_until(group_waits_for_data(v));
+	run_for(SETTLE_MS);
+	verdict_follow();
+}
+
 #define DIRECTED(name) { #name, name }
 
 const struct directed directed_tests[] = {
@@ -421,7 +441,8 @@ const struct directed directed_tests[] = {
 	DIRECTED(small_copy_damaged), DIRECTED(stopped_unreported), DIRECTED(default_copies),
 	DIRECTED(witness_outlasts_copy), DIRECTED(witness_forgotten),
 	DIRECTED(witness_former_voter), DIRECTED(witness_lost_blocks),
-	DIRECTED(witness_is_no_copy), DIRECTED(witness_lingers), { NULL },
+	DIRECTED(witness_is_no_copy), DIRECTED(witness_lingers), DIRECTED(witness_wrapped),
+	{ NULL },
 };
 
 void directed_run(const struct directed *test)

@@ -26,13 +26,16 @@ static bool is_fit(const struct node *n, const struct volume *v)
 static bool has_kept_majority(const struct volume *v)
 {
 	u32 voters = 0, left = 0;
+	bool has_data = false;
 
 	for_each_member(m, &v->group) {
 		voters += seen_votes(m->seen);
-		left += seen_votes(m->seen) && member_copy(v, m) &&
-			is_usable(node_of(m->machine), v);
+		if (!seen_votes(m->seen) || !member_copy(v, m) || !is_usable(node_of(m->machine), v))
+			continue;
+		left++;
+		has_data |= !m->witness && !group_is_past_witness(v, m);
 	}
-	return 2 * left > voters;
+	return 2 * left > voters && has_data;
 }
 
 /* Can the volume get all its copies?  One that is not ready keeps the machines that it has. */

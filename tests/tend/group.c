@@ -6,6 +6,8 @@
 #include "../../userspace/pool/local/copy.h"
 #include "snapshots.h"
 
+#define WITNESS_ENTRIES	10	/* its log keeps no more */
+
 struct replica *member_copy(const struct volume *v, const struct sight_member *m)
 {
 	struct replica *copy = &node_of(m->machine)->copy[v->nr];
@@ -96,6 +98,28 @@ static bool has_majority(const struct volume *v, const struct sight_group *g, co
 	return 2 * nr > voters(g);
 }
 
+bool group_is_past_witness(const struct volume *v, const struct sight_member *m)
+{
+	return !m->witness && member_copy(v, m)->index + WITNESS_ENTRIES < v->index;
+}
+
+/* A witness can send a copy only what its log has. */
+static bool is_out_of_reach(const struct volume *v, const struct sight_member *m)
+{
+	return v->leader->witness && group_is_past_witness(v, m);
+}
+
+bool group_waits_for_data(const struct volume *v)
+{
+	if (!v->leader || !v->leader->witness)
+		return false;
+	for_each_member(m, &v->group)
+		if (!m->witness && seen_votes(m->seen) && answers(v, m, v->leader) &&
+		    !is_out_of_reach(v, m))
+			return false;
+	return true;
+}
+
 static bool may_lead(const struct volume *v, const struct node *n)
 {
 	const struct sight_member *m = copy_member(v, n);
@@ -149,7 +173,7 @@ static void replicate(struct volume *v)
 	u64 writes = v->leader->copy[v->nr].writes;
 
 	for_each_member(m, &v->group) {
-		if (!seen_votes(m->seen) || !answers(v, m, v->leader))
+		if (!seen_votes(m->seen) || !answers(v, m, v->leader) || is_out_of_reach(v, m))
 			continue;
 		member_copy(v, m)->index = v->index;
 		member_copy(v, m)->writes = writes;
@@ -198,6 +222,8 @@ static enum seen judge(struct volume *v, const struct sight_member *m)
 	}
 	copy->led_at = w.now;
 	copy->next_id = v->next_id;
+	if (is_out_of_reach(v, m))
+		return votes ? SEEN_BEHIND : SEEN_ARRIVING;
 	if (!copy->ready_at)
 		copy->ready_at = w.now + (votes ? (copy->index < v->index) * rnd(10 * SECOND) :
 					  rnd(v->writes && !m->witness ? 60 * SECOND : 3 * SECOND));
@@ -264,6 +290,7 @@ void group_step(struct volume *v)
 	blocks_step(v);
 	replicate(v);
 	if (v->leader->witness) {
+		count.waits_for_data += group_waits_for_data(v);
 		if (chance(500))
 			hand_over(v);
 		return;
@@ -304,7 +331,8 @@ void group_clone(struct volume *v)
 
 bool group_can_ask(struct volume *v, const struct node *asker)
 {
-	return group_is_led(v) && reaches(asker, v->leader) && !mishap();
+	return group_is_led(v) && !group_waits_for_data(v) && reaches(asker, v->leader) &&
+	       !mishap();
 }
 
 static bool can_change(struct volume *v, const struct node *asker)

@@ -70,6 +70,7 @@ static bool has_machines(const struct pool_volume *record)
 static bool volume_is_true(const struct pool_volume *record)
 {
 	const struct volume *v = volume_of(record->uuid);
+	bool serves = v->leader && !group_waits_for_data(v);
 	struct finding f = judge_volume(&pool, record);
 
 	if (f.cause == RAFTBLK_CAUSE_NONE && good_copies(v) < v->copies)
@@ -79,8 +80,8 @@ static bool volume_is_true(const struct pool_volume *record)
 	for_each_member(m, &v->group)
 		if (f.cause == RAFTBLK_CAUSE_NONE && blocks_are_lost(member_copy(v, m)))
 			return complain("v%u is ok, but n%u has lost a block", v->nr, m->machine);
-	if ((raftblk_cause_grade(f.cause) == RAFTBLK_GRADE_STOPPED) == !!v->leader)
-		return complain("v%u has %s leader", v->nr, v->leader ? "a" : "no");
+	if ((raftblk_cause_grade(f.cause) == RAFTBLK_GRADE_STOPPED) == serves)
+		return complain("v%u has %s leader with data", v->nr, serves ? "a" : "no");
 	if (v->leader && f.good != good_copies(v))
 		return complain("v%u has %u good copies, not %u", v->nr, good_copies(v), f.good);
 	for_each_clause(c, &f.advice) {

@@ -501,7 +501,7 @@ static inline bool mishap(void)
 #define WITNESS_COUNTERS(X) \
 	X(witnesses_late) X(witnesses_joined) X(witnesses_replaced) X(witnesses_dropped) \
 	X(witnesses_led) X(logs_renewed) X(logs_refused) X(log_room_advised) X(ready_with_witness) \
-	X(witnesses_at_end)
+	X(waits_for_data) X(witnesses_at_end)
 
 #define AS_FIELD(name) u64 name;
 extern struct counters { COUNTERS(AS_FIELD) WITNESS_COUNTERS(AS_FIELD) } count;
@@ -581,6 +581,10 @@ void group_step(struct volume *v);
 /* The leader learns only after @ms that it no longer leads. */
 void group_depose(struct volume *v, u64 ms);
 bool group_is_led(struct volume *v);
+/* Does the copy of @m lack entries that a witness no longer has? */
+bool group_is_past_witness(const struct volume *v, const struct sight_member *m);
+/* Does a witness lead, and find no copy that it could hand over to? */
+bool group_waits_for_data(const struct volume *v);
 bool group_can_ask(struct volume *v, const struct node *asker);
 /* Return the id that the next member will get, or 0.  A deposed leader may answer. */
 u32 group_list(struct volume *v, struct node *asker, struct sight_group *g);

@@ -196,6 +196,28 @@ static void judge_no_majority(struct finding *f)
 	}
 }
 
+/* Does a witness lead, and find no copy that has all writes?  Its log has only the newest. */
+static bool waits_for_data(const struct finding *f)
+{
+	bool leads = false;
+
+	volume_for_each_place(p, f->volume)
+		if (p->seen == SEEN_GOOD)
+			return false;
+	volume_for_each_witness(p, f->volume)
+		leads |= place_is_good(f->pool->sight, p);
+	return leads;
+}
+
+static void judge_no_data(struct finding *f)
+{
+	f->cause = RAFTBLK_CAUSE_DATA_MISSING;
+	state(f, CONDITION_DATA_MISSING);
+	state_failed(f, VOTERS);
+	advise_repair(f, VOTERS);
+	advise_if_any(f, ADVICE_RESCUE, find(f, VOTERS, STATE(BEHIND)));
+}
+
 /* ---- while I/O goes on ---- */
 
 /* No machine can take another copy.  None has to, if the failed copies can come back in place. */
@@ -391,6 +413,8 @@ static void judge_ready(struct finding *f)
 		judge_no_majority(f);
 	else if (!led_here && !volume_is_led(f->pool->sight, f->volume))
 		judge_no_leader(f);
+	else if (waits_for_data(f))
+		judge_no_data(f);
 	else
 		judge_working(f);
 	judge_witness(f);

@@ -89,6 +89,7 @@
 	X(GROWING_WAITS, " waits for {hosts}") \
 	X(NO_LEADER, "no leader, so I/O waits") \
 	X(NO_MAJORITY, "no majority, so I/O waits") \
+	X(DATA_MISSING, "no copy that works has all writes, so I/O waits") \
 	X(NO_COPY, "I/O waits") \
 	X(FEW_COPIES, "{count} of {amount} copies work{s|}") \
 	X(NO_SPARE, "no other machine can take a copy") \
