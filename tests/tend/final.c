@@ -30,7 +30,8 @@ static bool has_kept_majority(const struct volume *v)
 
 	for_each_member(m, &v->group) {
 		voters += seen_votes(m->seen);
-		if (!seen_votes(m->seen) || !member_copy(v, m) || !is_usable(node_of(m->machine), v))
+		if (!seen_votes(m->seen) || !member_copy(v, m) ||
+		    !is_usable(node_of(m->machine), v))
 			continue;
 		left++;
 		has_data |= !m->witness && !group_is_past_witness(v, m);

@@ -398,7 +398,7 @@ static void finish_draft(struct replica *draft, struct node *n)
 static void finish_log(struct replica *draft, struct node *n)
 {
 	if (draft->stale)
-		wrong("n%u takes %s for a log, but it has an old superblock", n->id, draft->lv->path);
+		wrong("n%u takes %s for a log, with an old superblock", n->id, draft->lv->path);
 	draft->lv->kind = LV_COPY;
 	n->copy[draft->volume->nr] = *draft;
 	*draft = (struct replica){ 0 };

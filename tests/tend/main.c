@@ -200,7 +200,8 @@ REPLACE(int, main, int argc, char **argv)
 	}
 	if (!parse(argc, argv, &first, &last)) {
 		fprintf(stderr, "usage: %s [--trace] --seed N | --seeds [FIRST..]LAST "
-			"[--witness | --directed NAME]\n--list names the directed tests.\n", argv[0]);
+			"[--witness | --directed NAME]\n--list names the directed tests.\n",
+			argv[0]);
 		return 2;
 	}
 	report = stdout;

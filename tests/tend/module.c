@@ -128,7 +128,8 @@ static void describe_copy(struct nl_volume *vol, struct volume *v, const struct 
 	} else if (copy->state == COPY_UP && w.now < copy->deposed_until) {
 		describe_leader(vol, v, &copy->view);
 	} else {
-		struct nl_member *self = add_member(vol, copy->member, own && seen_votes(own->seen));
+		bool votes = own && seen_votes(own->seen);
+		struct nl_member *self = add_member(vol, copy->member, votes);
 
 		self->machine = n->id;
 		self->flags |= n->witness ? RAFTBLK_MEMBER_WITNESS : 0;
@@ -262,7 +263,7 @@ void module_step(void)
 			if (!v->upgraded || !copy->minor || copy->minor != n->device[v->nr].minor ||
 			    !hands_over_now(copy))
 				continue;
-			/* The real module would keep the number of a lost copy until tend ends it. */
+			/* The real module keeps the number of a lost copy until tend ends it. */
 			if (n->lost_minors >> free_minor(n) & 1 && w.has_witnesses)
 				continue;
 			trace("v%u: the device of n%u moves to a client", v->nr, n->id);

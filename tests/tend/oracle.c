@@ -341,7 +341,7 @@ void oracle_free(const struct volume *v, const struct node *n)
 {
 	const struct sight_member *m = copy_member(v, n);
 
-	/* A log without superblocks can never run, and has no data that a person could still read. */
+	/* A log without superblocks can never run, and has no data that a person could read. */
 	if (n->witness && n->copy[v->nr].headless)
 		return;
 	/* An unusable copy never runs again, so the join stays a proof if its learner is dropped. */

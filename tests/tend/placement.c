@@ -196,7 +196,8 @@ static void check_done(const struct node *admin, const struct volume *v)
 		return;
 	}
 	for_each_member(m, &v->group)
-		done &= m->witness ? v->copies > 1 : seen_votes(m->seen) && m->machine != meant->from;
+		done &= m->witness ? v->copies > 1 :
+				     seen_votes(m->seen) && m->machine != meant->from;
 	if (!done || group_copies(v) != (meant->copies ?: v->copies))
 		wrong("'%s' succeeds, but has not done that", admin->command.line);
 }

@@ -449,11 +449,11 @@ static void test_majority(void)
 	v->place[0].seen = SEEN_GOOD;
 	v->place[2].seen = SEEN_ARRIVING;
 	check(volume_is_majority(v, first, VOTERS_SEEN) &&
-	      !volume_is_majority(v, first, VOTERS_PLANNED), "one voter is not a majority of the plan");
+	      !volume_is_majority(v, first, VOTERS_PLANNED), "one voter is too few for the plan");
 	v->copies = 3;
-	check(!volume_is_majority(v, first | second, VOTERS_PLANNED), "a wanted witness is planned");
+	check(!volume_is_majority(v, first | second, VOTERS_PLANNED), "the plan has its witness");
 	v->place[2].wanted = false;
-	check(volume_is_majority(v, first | second, VOTERS_PLANNED), "one that leaves is not");
+	check(volume_is_majority(v, first | second, VOTERS_PLANNED), "unless that leaves");
 	v->from[0] = v->nr_cloners = 1;
 	check(volume_is_majority(v, first, VOTERS_FIRST), "a clone begins with its founders alone");
 }
