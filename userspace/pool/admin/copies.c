@@ -153,7 +153,9 @@ static int enter_two_copies(struct pool *p, void *arg)
 
 int pool_fit_default(struct pool *p)
 {
-	return catalog_offers_witness(p->catalog) ? store_change(p, enter_two_copies, NULL) : EXIT_OK;
+	if (!catalog_offers_witness(p->catalog))
+		return EXIT_OK;
+	return store_change(p, enter_two_copies, NULL);
 }
 
 static void tell_survival_with_witness(const struct pool *p, u32 servers)

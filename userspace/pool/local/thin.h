@@ -16,8 +16,8 @@
  * struct thin - what LVM has for one pool
  * @pool: its UUID
  * @vg: the volume group of the root
- * @witness: the root has the tag of a witness.  Then there is no thin pool, and the copies are thick
- *	logical volumes with only a log
+ * @witness: the root has the tag of a witness.  Then there is no thin pool, and the copies are
+ *	thick logical volumes with only a log
  * @thin_pool, @name: the thin pool and its VG/NAME; "" if there is none
  * @read_at: when LVM said all this; 0: it has to be asked again
  * @fresh_ms: for how long that answer serves

@@ -162,7 +162,8 @@ static bool has_majority(const struct finding *f)
 	u32 running = 0;
 
 	volume_for_each_part(p, f->volume)
-		if (seen_votes(p->seen) && RUNNING & 1U << judge_place(f->pool->sight, f->volume, p))
+		if (seen_votes(p->seen) &&
+		    RUNNING & 1U << judge_place(f->pool->sight, f->volume, p))
 			running |= place_bit(f->volume, p);
 	return volume_is_majority(f->volume, running, VOTERS_SEEN);
 }
