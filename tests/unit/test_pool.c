@@ -233,6 +233,35 @@ REPLICA_TEST(pool_old_wish, "a wish from before the newest open does not show a 
 	check(raftblk_fence_begin(&W1->rep, &c) == -EAGAIN);
 }
 
+static int fence_if_idle(struct world *leader, u32 id)
+{
+	struct raftblk_change c = FENCE(id);
+
+	c.if_idle = true;
+	return raftblk_fence_begin(&leader->rep, &c);
+}
+
+REPLICA_TEST(pool_yields_not_idle, "a writer that lets others open is not fenced as idle")
+{
+	static struct raftblk_open open;
+	struct world *next;
+
+	start_copies(3);
+	open_now(W1, &open);
+	pass(200);
+	raftblk_ini_yield(&W1->rep.ini, now, true);
+	check(fence_if_idle(W1, 1) == -ETXTBSY);
+
+	W1->rep.raft.stuck.aside_until = now + 5000 * MS;
+	pass(100);
+	raft_step_aside(&W1->rep.raft, now);
+	pass(1000);
+	next = raft_leads(&W2->rep.raft) ? W2 : W3;
+	check(raft_leads(&next->rep.raft) && W1->rep.ini.owner.token);
+	check(fence_if_idle(next, 1) == -ETXTBSY);
+	check(fence_if_idle(next, RAFTBLK_MACHINE_IDS + 1) == -ETXTBSY);
+}
+
 static void start_shared(void)
 {
 	static struct raftblk_change share;

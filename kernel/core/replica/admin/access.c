@@ -40,14 +40,26 @@ static int owner_serves(struct raftblk_replica *rep)
 }
 
 /* A wish from before the newest open may have come last.  It says nothing about that open. */
+static int wish_holds(const struct raftblk_msg_wish *wish, const struct raftblk_writer *w)
+{
+	if (wish->version < w->version)
+		return -EAGAIN;
+	return wish->kind == RAFTBLK_WISH_WRITE || wish->kind == RAFTBLK_WISH_RENEW;
+}
+
+/* A writer whose disk hangs lets others open, but it still has the device open. */
 static int node_holds(struct raftblk_replica *rep, u32 id)
 {
 	const struct raftblk_writer *w = raftblk_writers_find(&rep->track.writers, id);
 	int holds = raftblk_replica_owner_holds(rep, id);
 
-	if (holds || !raftblk_writer_writes(w) || !raftblk_sender_is_heard(rep, id))
+	if (holds || !raftblk_writer_writes(w))
 		return holds;
-	return raftblk_sender_find(rep, id)->wish.version < w->version ? -EAGAIN : 0;
+	if (id == rep->raft.id)
+		return !!rep->ini.owner.token;
+	if (!raftblk_sender_is_heard(rep, id))
+		return 0;
+	return wish_holds(&raftblk_sender_find(rep, id)->wish, w);
 }
 
 /* Does @id write?  In a pool, the fence of a machine would also hit its copy. */
