@@ -30,7 +30,7 @@ complete()	# complete DIR PREFIX UDEV UNITS
 		"$4-generators/raftblk-generator"; do
 		[ -s "$1$file" ] || { echo "no $file"; return 1; }
 	done
-	[ "$(find "$1" -type f | wc -l)" -eq 32 ] || { find "$1" -type f; return 1; }
+	[ "$(find "$1" -type f | wc -l)" -eq 33 ] || { find "$1" -type f; return 1; }
 	[ -x "$1$2/sbin/raftblk" ] && ! grep -r '@[A-Z]*@' "$1$3" "$1$4" &&
 		grep -q "IMPORT{program}=\"$2/sbin/raftblk probe " "$1$3/60-raftblk.rules" &&
 		grep -q "^ExecStart=$2/sbin/raftblk up " "$1$4/raftblk@.service" &&
