@@ -103,8 +103,8 @@ bad "16 copies" "from 1 to 15" "${SHARDED[@]}" --shards 4 --copies 16
 for option in --force --assume-zero --no-up --compat=0.1 --election=paxos --log-device=/dev/null; do
 	bad "shards and $option" "does not go with --vg" "${SHARDED[@]}" --shards 4 "$option"
 done
-bad "joining shards with a role" "does not go with --vg" \
-	join $GOOD --vg vg --addr 10.0.0.2 --token "$TOKEN" --role=witness
+bad "joining shards or a pool as a learner" "does not go with --vg" \
+	join $GOOD --vg vg --addr 10.0.0.2 --token "$TOKEN" --role=learner
 
 bad "transfer to node 0" "not a node id" transfer vol0 0
 bad "an unknown thing to do about members" "unknown action 'kill'" member kill vol0

@@ -273,9 +273,9 @@ static bool resumes(struct target *t, const struct joiner *j, const struct root_
 
 static int check_role(const struct args *a, const struct raftblk_super *s)
 {
-	if (args_is(a, OPT_ROLE, "learner") || (s->shards && args_is(a, OPT_ROLE, "witness")))
-		return fail(REFUSED(UNSUPPORTED), "%s has no %s; leave out --role",
-			    s->shards ? "a volume with shards" : "a pool", a->opt[OPT_ROLE]);
+	if (s->shards && a->opt[OPT_ROLE])
+		return fail(EXIT_USAGE, "--role does not go with --vg for a volume with shards: each machine "
+			    "votes, and has copies");
 	if (!args_is(a, OPT_ROLE, "witness") || s->incompat & RAFTBLK_FEATURE_WITNESSES)
 		return EXIT_OK;
 	return fail(REFUSED(NOT_UPGRADED), "a witness needs release 0.5 on all machines of the pool '%s'. Then "
@@ -321,8 +321,8 @@ static int parse_member(const struct args *a, struct join *join, struct raftblk_
 	if (a->opt[OPT_ROLE] && !args_is(a, OPT_ROLE, "voter") && !learner && !witness)
 		return fail(EXIT_USAGE, "--role is voter, learner or witness, not '%s'",
 			    a->opt[OPT_ROLE]);
+	join->learner = learner;
 	/* In a pool, each machine is a full member of the root, and keeps its role for itself. */
-	join->learner = learner && !a->opt[OPT_VG];
 	join->witness = witness && !a->opt[OPT_VG];
 	if (replaced && a->opt[OPT_ROLE] && !(witness && a->opt[OPT_VG]))
 		return fail(EXIT_USAGE, "use --role or --replace, not both: a new member gets the role of "
@@ -389,8 +389,10 @@ static int join_with_device(struct target *t, struct joiner *j)
 	return ret || a->opt[OPT_DRY_RUN] ? ret : join_start(t->nl, a, &j->s);
 }
 
-static int check_force(const struct args *a)
+static int check_with_group(const struct args *a)
 {
+	if (a->opt[OPT_VG] && args_is(a, OPT_ROLE, "learner"))
+		return fail(EXIT_USAGE, "--role learner does not go with --vg: each machine votes");
 	return !a->opt[OPT_FORCE] || !a->opt[OPT_VG] || a->opt[OPT_REPLACE] ? EXIT_OK :
 	       fail(EXIT_USAGE, "--force does not go with --vg: the logical volumes are new, so there is "
 		    "nothing to overwrite");
@@ -400,7 +402,7 @@ static int run_join(struct target *t, const struct args *a)
 {
 	struct adoption adoption = { 0 };
 	struct joiner j = { .a = a, .adoption = a->opt[OPT_ADOPT] ? &adoption : NULL };
-	int ret = check_device_or_group(a) ?: check_force(a) ?: adopt_check_options(a) ?:
+	int ret = check_device_or_group(a) ?: check_with_group(a) ?: adopt_check_options(a) ?:
 		  large_writes_check(a) ?: parse_join(a, &j.join, &j.s) ?:
 		  (a->opt[OPT_VG] ? join_with_group : join_with_device)(t, &j);
 

@@ -41,6 +41,8 @@ def run(lab):
     create_badly(n1)
     lab.say('create and join')
     _shards.create(n1, shards=2, size='11M')
+    refused(n2, ['join', 'n1', '--vg', GROUP, '--addr', n2.address, '--role', 'witness',
+                 '--token', n1.raftblk('token', VOLUME).out.strip()], 'does not go with --vg', 2)
     for node in n2, n3:
         _shards.join(node, n1)
     expect('size, in whole stripes', n3.status(VOLUME)['size'], 12 * MIB)
