@@ -13,10 +13,11 @@ core += $(addprefix log/,hash log recover spares window)
 core += $(addprefix secure/,crypto handshake line noise record version_1 version_2)
 core += ask/refusal ask/route ask/search
 core += $(addprefix raft/,raft raft_election raft_follow raft_lead raft_life raft_member \
-	raft_paxos raft_quiet raft_read raft_recall raft_stuck)
+	raft_paxos raft_quiet raft_read raft_recall raft_stuck raft_witness)
 core += $(addprefix replica/common/,disk fault feature legacy msg quiet roster timing track wish)
 core += $(addprefix replica/apply/,apply batch cache due pending switch zeroes)
-core += $(addprefix replica/sync/,catchup chunk fetch history list listing lost pace serve survey)
+core += $(addprefix replica/sync/,boundary catchup chunk fetch history list listing lost pace \
+	serve survey)
 core += $(addprefix replica/io/,admit broken detour grant inherit lease lend local near owner read \
 	remote repair retry rounds senders slow)
 core += $(addprefix replica/admin/,access change clients health keys lock machine notice pause \

@@ -129,6 +129,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'I/O of volume {{ $labels.pool }}/{{ $labels.volume }} waits'
+      - alert: RaftblkPoolVolumeAlone
+        expr: max by (pool, uuid, volume) (raftblk_pool_volume_alone_since_timestamp_seconds)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Only one machine has the newest writes of volume {{ $labels.pool }}/{{ $labels.volume }}'
       # This is twice the default of replace-after.
       - alert: RaftblkPoolVolumeLacksCopy
         expr: >-
@@ -147,7 +153,7 @@ groups:
       - alert: RaftblkPoolUnwell
         expr: >-
           max without (state, cause)
-          (raftblk_pool_state{state=~"degraded|fault", cause!~"away|no-tend|thin-pool-.*"}) == 1
+          (raftblk_pool_state{state=~"degraded|fault", cause!~"alone|away|no-tend|thin-pool-.*"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -110,6 +110,10 @@ definitions:
         name: stays
         value: 4
         doc: Loses its vote in this change, but stays as a learner.
+      -
+        name: alone
+        value: 5
+        doc: Commits alone, and no other member may lead.  Since release 0.5.
   -
     type: flags
     name: trouble
@@ -1711,6 +1715,20 @@ attribute-sets:
         value: 43
         type: u32
         doc: In a pool, the node id that the member's machine has in the pool.
+      -
+        name: rests
+        value: 44
+        type: u8
+        doc: Only for a pool's witness that gets no writes now.  Since release 0.5.
+        checks:
+          max: 1
+      -
+        name: alone-since
+        value: 45
+        type: u64
+        doc: |
+          Only for a copy that alone has the newest writes: since when, in seconds since 1970.
+          Since release 0.5.
   -
     name: stats
     doc: Counters of a volume.

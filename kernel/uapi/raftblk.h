@@ -70,6 +70,8 @@ enum raftblk_progress {
  * @RAFTBLK_MEMBER_FLAG_PROMOTE: A learner that becomes a voter when it has caught up.
  * @RAFTBLK_MEMBER_FLAG_WITNESS: Has a log, but no data area.
  * @RAFTBLK_MEMBER_FLAG_STAYS: Loses its vote in this change, but stays as a learner.
+ * @RAFTBLK_MEMBER_FLAG_ALONE: Commits alone, and no other member may lead.  Since release
+ *	0.5.
  */
 enum raftblk_member_flag {
 	RAFTBLK_MEMBER_FLAG_OLD = 1,
@@ -77,6 +79,7 @@ enum raftblk_member_flag {
 	RAFTBLK_MEMBER_FLAG_PROMOTE = 4,
 	RAFTBLK_MEMBER_FLAG_WITNESS = 8,
 	RAFTBLK_MEMBER_FLAG_STAYS = 16,
+	RAFTBLK_MEMBER_FLAG_ALONE = 32,
 };
 
 /**
@@ -583,6 +586,8 @@ enum raftblk_a_member {
 	RAFTBLK_A_MEMBER_PUBLIC_KEY = 41,		/* binary */
 	RAFTBLK_A_MEMBER_ENCRYPTED = 42,		/* u8 */
 	RAFTBLK_A_MEMBER_MACHINE = 43,			/* u32 */
+	RAFTBLK_A_MEMBER_RESTS = 44,			/* u8 */
+	RAFTBLK_A_MEMBER_ALONE_SINCE = 45,		/* u64 */
 
 	__RAFTBLK_A_MEMBER_MAX,
 	RAFTBLK_A_MEMBER_MAX = (__RAFTBLK_A_MEMBER_MAX - 1)

@@ -307,6 +307,7 @@ struct raftblk_disk_vote {
 #define RAFTBLK_MEMBER_PROMOTE	0x04	/* learner that becomes a voter when it has caught up */
 #define RAFTBLK_MEMBER_WITNESS	0x08	/* has a log, but no data area */
 #define RAFTBLK_MEMBER_STAYS	0x10	/* with OLD: stays as a learner when it loses its vote */
+#define RAFTBLK_MEMBER_ALONE	0x20	/* voter with data that commits alone; no other one may lead */
 
 /**
  * struct raftblk_disk_member - one member of a configuration
@@ -314,7 +315,8 @@ struct raftblk_disk_vote {
  * @flags: RAFTBLK_MEMBER_*.  A voter has OLD and NEW, a learner neither.  If any member has
  *	only one of them, the configuration is joint
  * @replaces: for a learner: 0, or the member that it replaces.  When the learner has caught up, one
- *	change of the configuration gives the learner that member's role, and removes that member
+ *	change of the configuration gives the learner that member's role, and removes that member.
+ *	With RAFTBLK_MEMBER_ALONE: since when, in seconds since 1970
  * @machine: in a shard or a pool: the node id that this member's machine has in the root; else 0
  * @rate_min, @rate_max: limits for reading data for other members that catch up, in bytes per
  *	second; see 'raftblk set'.  @rate_min 0: the default.  @rate_max 0: no limit

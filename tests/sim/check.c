@@ -37,6 +37,8 @@ struct committed {
  * @left_at: how many entries were committed then
  * @replaced: by id: the member that replaces it
  * @leader_of: by term: slot + 1
+ * @alone: the member that may commit alone, by the last committed configuration; or 0
+ * @changed: the last committed entry that is no write
  */
 static struct ledger {
 	struct reg *reg_hash[REG_HASH];
@@ -46,6 +48,8 @@ static struct ledger {
 	u32 replaced[IDS];
 	u32 *leader_of;
 	u64 leader_room;
+	u32 alone;
+	u64 changed;
 } ledger[SIM_GROUPS];
 
 #define of(n)	(&ledger[(n)->group])
@@ -337,6 +341,8 @@ static void check_config(struct node *n)
 
 	if (!has_made_config(n) || now->index <= was->index)
 		return;
+	if (raftblk_config_alone_id(was) && !raftblk_config_alone_id(now))
+		witness_check_return(n);
 	if (was->index > n->rep.raft.commit)
 		LOST("node %u: sets a configuration while that of %llu is not committed", n->id,
 		     (unsigned long long)was->index);
@@ -389,11 +395,30 @@ static void commit_config(struct node *n, u64 index)
 {
 	const struct raftblk_config *c = config_at(n, index);
 
-	if (c)
+	if (c) {
 		commit_left(n, c);
+		of(n)->alone = raftblk_config_alone_id(c);
+	}
 	if ((n->rep.raft.config.index == index && raftblk_config_is_joint(&n->rep.raft.config)) ||
 	    (n->config.index == index && raftblk_config_is_joint(&n->config)))
 		COUNT(joint_configs);
+}
+
+u32 check_alone(u32 group)
+{
+	return ledger[group].alone;
+}
+
+u64 check_changed(u32 group)
+{
+	return ledger[group].changed;
+}
+
+/* A configuration and the first entry of a term need a majority, even then. */
+static bool may_commit_alone(const struct node *n, const struct reg *r)
+{
+	return of(n)->alone == n->id && r->e.op != RAFTBLK_OP_CONFIG && r->prev_term == r->e.term &&
+	       member_has(n->group, n->id, r->index, r->e.term);
 }
 
 static void commit_first(struct node *n, u64 index)
@@ -411,8 +436,10 @@ static void commit_first(struct node *n, u64 index)
 	if (n->rep.raft.role != RAFT_LEADER && n->role != RAFT_LEADER)
 		LOST("node %u: commits %llu before any leader did", n->id,
 		     (unsigned long long)index);
-	if (!durable_on_majority(n->group, &n->config, index, r->e.term) &&
-	    !durable_on_majority(n->group, &n->rep.raft.config, index, r->e.term))
+	if (may_commit_alone(n, r))
+		COUNT(commits_alone);
+	else if (!durable_on_majority(n->group, &n->config, index, r->e.term) &&
+		 !durable_on_majority(n->group, &n->rep.raft.config, index, r->e.term))
 		LOST("node %u: commits entry %llu of term %llu, which is not durable on a majority",
 		     n->id, (unsigned long long)index, (unsigned long long)r->e.term);
 	of(n)->committed = grow(of(n)->committed, &of(n)->room, index + 1, sizeof(struct committed));
@@ -427,6 +454,8 @@ static void commit_first(struct node *n, u64 index)
 	if (raftblk_entry_is_data(&r->e)) {
 		oracle_commit(n->group, &r->e, r->id, index);
 		order_commit(n->group, &r->e, r->id, index);
+	} else {
+		of(n)->changed = index;
 	}
 }
 
@@ -592,6 +621,14 @@ static void check_writer(struct node *n)
 
 #define PROMOTE_LAG	64
 
+/* A pool's witness gets no writes, so it needs only the last configuration. */
+static bool has_enough_to_vote(const struct node *learner, const struct node *leader)
+{
+	if (node_in_pool(learner) && node_is_witness(learner))
+		return learner->dur_last >= leader->config.index;
+	return learner->dur_last + PROMOTE_LAG >= leader->rep.raft.commit;
+}
+
 /*
  * A learner that is catching up, lacks much of the log or never appeared must not become a
  * voter, because it could not do its part.
@@ -609,8 +646,7 @@ static void check_promotion(struct node *n)
 		    !raftblk_member_votes(&now->member[i]) ||
 		    raftblk_member_votes(&n->config.member[was]))
 			continue;
-		if (!m || m->incomplete ||
-		    (!m->scarred && m->dur_last + PROMOTE_LAG < n->rep.raft.commit))
+		if (!m || m->incomplete || (!m->scarred && !has_enough_to_vote(m, n)))
 			LOST("node %u: promotes node %u, which lacks what it would have to have",
 			     n->id, now->member[i].id);
 		if (n->config.member[was].replaces)
@@ -668,6 +704,8 @@ void check_rewind(u32 group, u64 index, const struct raftblk_config *founders)
 
 	regs_rewind(l, index);
 	l->nr = index;
+	l->alone = 0;
+	l->changed = index;
 	for (i = term + 1; i < l->leader_room; i++)
 		l->leader_of[i] = 0;
 	for (i = 1; i < IDS; i++) {

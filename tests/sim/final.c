@@ -53,6 +53,15 @@ static bool is_informed(const struct node *n)
 	       raftblk_writers_find(writers_table(0), n->id)->version;
 }
 
+/* A pool's witness may lack the writes at the end. */
+static bool has_applied(const struct node *n, u64 last)
+{
+	if (node_in_pool(n) && node_is_witness(n) && n->rep.log.last >= check_changed(n->group))
+		last = min(last, n->rep.log.last);
+	return n->rep.log.last == last && n->rep.raft.commit == last &&
+	       n->rep.applied.index == last && !n->rep.apply.nr;
+}
+
 static bool group_agrees(u32 group)
 {
 	u64 last = check_committed(group);
@@ -64,10 +73,9 @@ static bool group_agrees(u32 group)
 			continue;
 		if (!n->up || n->stopping || !is_idle(n) || n->rep.raft.incomplete)
 			return false;
-		if (n->rep.log.last != last || n->rep.raft.commit != last ||
-		    n->rep.applied.index != last || n->rep.apply.nr)
+		if (!has_applied(n, last))
 			return false;
-		led |= raft_leads(&n->rep.raft);
+		led |= raft_leads(&n->rep.raft) && witness_is_together(n);
 	}
 	return led;
 }

@@ -455,6 +455,8 @@ static void do_send(struct node *n, struct raftblk_msg *m)
 	if (m->type == RAFTBLK_MSG_GOT && m->bytes && node_in_pool(n) && to->slot == n->slot)
 		sim.count->reads_of_own_copy += n->rep.raft.role != RAFT_LEADER;
 	check_send(n, m);
+	if (m->type == RAFTBLK_MSG_APPEND && node_in_pool(n) && node_is_witness(to))
+		witness_sent(n, to, m);
 	if (m->type == RAFTBLK_MSG_LIST_RESP || m->type == RAFTBLK_MSG_BLOCKS)
 		history_check_list(n, m);
 	if (m->type == RAFTBLK_MSG_TIMEOUT_NOW && node_is_witness(n))

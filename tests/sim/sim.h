@@ -103,7 +103,8 @@ u32 pairs_print(const struct counters *sum);
 	X(witness_seeds) X(witness_leads) X(witness_hands_over) X(witness_boundaries) \
 	X(resizes) X(grows) X(resize_small) X(resize_away) X(resize_behind) X(resize_shrinks) \
 	X(witnesses_dropped) X(copies_dropped) X(witness_survivals) X(witness_relays) \
-	X(witness_renewals) X(witnesses_wiped) \
+	X(witness_renewals) X(witnesses_wiped) X(witness_rests) X(writes_to_witnesses) \
+	X(witnesses_outrun) X(commits_alone) \
 	X(witness_forgets) X(witness_waits) X(relays) X(helped) X(stranded) X(scars) X(scars_judged) \
 	X(flushes_stuck) X(logs_full) X(rounds) X(old_rotten) X(slots_lost) X(supers_lost) X(bad_blocks) X(reads_broken) X(looks) X(repairs) X(repair_writes_failed) X(repairs_failed) \
 	X(last_copies_bad) X(blocks_lost) X(reads_lost) X(lost_rewritten) X(moves_forced) \
@@ -147,7 +148,8 @@ u32 pairs_print(const struct counters *sum);
 	"clones_of_two clones_of_three backups_full backups_of_changes backups_refused " \
 	"backup_spared backup_mended device_moves writers_moved rights_inherited " \
 	"reads_of_own_copy witnesses_dropped copies_dropped witness_survivals witness_relays " \
-	"witness_renewals witnesses_wiped"
+	"witness_renewals witnesses_wiped witness_rests writes_to_witnesses witnesses_outrun " \
+	"commits_alone"
 
 struct counters {
 #define X(name) u64 name;
@@ -935,6 +937,11 @@ void pool_try(u32 group);
 /* The witness loses its log while it votes.  What it has acknowledged before still counts. */
 void witness_wipe(struct node *n);
 bool witness_had(u32 group, u32 id, u64 index, u64 term);
+/* Has the leader's volume ceased to rely on one copy, if it has another? */
+bool witness_is_together(const struct node *leader);
+/* The leader has just proposed that it is no longer alone. */
+void witness_check_return(const struct node *leader);
+void witness_sent(struct node *from, const struct node *to, const struct raftblk_msg *m);
 /* Run a directed test in the end phase. */
 void witness_try(u32 group);
 
@@ -1321,6 +1328,9 @@ u64 check_flush(struct node *n);
 void check_done(struct node *n, const struct raftblk_req *req);
 void check_everything(void);
 u64 check_committed(u32 group);
+/* The member that may commit alone, or 0, and the last committed entry that is no write. */
+u32 check_alone(u32 group);
+u64 check_changed(u32 group);
 /* The step in which the entry was committed, or NEVER. */
 u64 check_committed_when(u32 group, u64 index);
 void check_vmap(const struct node *n, bool exact);

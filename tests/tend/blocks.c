@@ -76,15 +76,19 @@ static void mend(struct replica *copy)
 
 static void end_verify(struct volume *v)
 {
+	u32 compared = 0;
+
+	for_each_member(m, &v->group)
+		compared += !m->witness && heard(v, m);
 	v->verify_until = 0;
-	v->verified_in_part = v->misses_verify;
+	v->verified_in_part = v->misses_verify || compared < 2;
 	v->misses_verify = false;
 	v->found_differing = v->differs;
-	if (v->verified_in_part)
-		return;
 	for_each_member(m, &v->group) {
 		struct replica *copy = heard(v, m);
 
+		if (v->verified_in_part && copy != &v->leader->copy[v->nr])
+			continue;
 		if (copy && !copy->noticed_at && w.now < copy->unreadable_until) {
 			count.blocks_found++;
 			copy->noticed_at = w.now;

@@ -414,7 +414,7 @@ static void witness_lingers(void)
 }
 
 /* N2 misses more than the log of the witness holds.  It comes back when N1 is dead. */
-static void witness_wrapped(void)
+static void outrun_witness(bool alone)
 {
 	struct volume *v;
 
@@ -427,10 +427,25 @@ static void witness_wrapped(void)
 	for (u32 i = 0; i < 60; i++, run_for(SECOND))
 		group_write(v, N1);
 	node_power_off(N1, FOR_EVER);
+	if (!v->alone)
+		wrong("v%u has not gone alone", v->nr);
+	if (!alone)
+		v->alone = 0;
 	node_boot(N2);
-	run_until(group_waits_for_data(v));
+	run_until(alone || group_waits_for_data(v));
 	run_for(SETTLE_MS);
 	verdict_follow();
+}
+
+/* N1 dies before it has gone alone, so the witness leads. */
+static void witness_wrapped(void)
+{
+	outrun_witness(false);
+}
+
+static void witness_outrun(void)
+{
+	outrun_witness(true);
 }
 
 #define DIRECTED(name) { #name, name }
@@ -442,6 +457,7 @@ const struct directed directed_tests[] = {
 	DIRECTED(witness_outlasts_copy), DIRECTED(witness_forgotten),
 	DIRECTED(witness_former_voter), DIRECTED(witness_lost_blocks),
 	DIRECTED(witness_is_no_copy), DIRECTED(witness_lingers), DIRECTED(witness_wrapped),
+	DIRECTED(witness_outrun),
 	{ NULL },
 };
 

@@ -124,7 +124,8 @@ static bool may_lead(const struct volume *v, const struct node *n)
 {
 	const struct sight_member *m = copy_member(v, n);
 
-	return m && seen_votes(m->seen) && answers(v, m, n) && has_majority(v, &v->group, n);
+	return m && seen_votes(m->seen) && answers(v, m, n) && has_majority(v, &v->group, n) &&
+	       (!v->alone || v->alone == m->id);
 }
 
 void group_depose(struct volume *v, u64 ms)
@@ -188,6 +189,8 @@ static void commit(struct volume *v, const struct sight_group *g)
 	v->index++;
 	replicate(v);
 	v->group = *g;
+	if (!member_by_id(g, v->alone))
+		v->alone = 0;
 	replicate(v);
 	v->changed_at = w.now;
 	v->most_voters = max(v->most_voters, voters(g));
@@ -276,6 +279,26 @@ static void hand_over(struct volume *v)
 	}
 }
 
+/* The leader goes alone a while after the witness's log has wrapped, and until a copy is good. */
+static void step_alone(struct volume *v)
+{
+	const struct sight_member *self = copy_member(v, v->leader);
+	bool is_past = false, has_twin = false;
+
+	for_each_member(m, &v->group) {
+		if (m == self || m->witness || !seen_votes(m->seen))
+			continue;
+		has_twin |= m->seen == SEEN_GOOD;
+		is_past |= m->seen == SEEN_BAD && member_copy(v, m) && group_is_past_witness(v, m);
+	}
+	if (has_twin || data_voters(&v->group) == voters(&v->group)) {
+		v->alone = 0;
+	} else if (is_past && !v->alone && voters(&v->group) == 3 && chance(300)) {
+		count.gone_alone++;
+		v->alone = self->id;
+	}
+}
+
 void group_step(struct volume *v)
 {
 	if (!v->group.nr)
@@ -295,6 +318,7 @@ void group_step(struct volume *v)
 			hand_over(v);
 		return;
 	}
+	step_alone(v);
 	for_each_member(m, &v->group)
 		if (m->seen == SEEN_ARRIVING && w.now >= member_copy(v, m)->ready_at &&
 		    !(m->replaces && blocks_keep(v, m->replaces)) && promote(v, m))
@@ -308,6 +332,7 @@ void group_found(struct volume *v, struct node *n, u64 size)
 	count.founded_again += !!v->group.nr;
 	v->group = (struct sight_group){ 1, { { .id = 1, .machine = n->id, .seen = SEEN_GOOD } } };
 	v->leader = NULL;
+	v->alone = 0;
 	v->next_id = 2;
 	v->index = 0;
 	v->most_voters = 1;

@@ -102,6 +102,21 @@ static void describe_leader(struct nl_volume *vol, const struct volume *v,
 	}
 }
 
+/* Each member knows it, from its configuration or from the witness. */
+static void describe_alone(struct nl_volume *vol, const struct volume *v)
+{
+	for_each_member(seen, &v->group) {
+		struct nl_member *m;
+
+		if (seen->id != v->alone)
+			continue;
+		m = list_find(vol->members, id, seen->id) ?: add_member(vol, seen->id, true);
+		m->machine = seen->machine;
+		m->flags |= RAFTBLK_MEMBER_ALONE;
+		field_set(m, alone_since, 1);
+	}
+}
+
 static void describe_copy(struct nl_volume *vol, struct volume *v, const struct node *n)
 {
 	const struct sight_member *own = copy_member(v, n);
@@ -137,6 +152,7 @@ static void describe_copy(struct nl_volume *vol, struct volume *v, const struct 
 		if (!copy_votes_alone(v, n))
 			add_member(vol, v->next_id, true);
 	}
+	describe_alone(vol, v);
 }
 
 static void add_volume(struct nl_volume **list, struct volume *v, const struct node *n, u32 minor)

@@ -67,6 +67,11 @@ static bool has_machines(const struct pool_volume *record)
 	return nr >= record->copies;
 }
 
+static bool advises_rescue(const struct clause *c)
+{
+	return c->advice == ADVICE_RESCUE || c->advice == ADVICE_RESCUE_OLDER;
+}
+
 static bool volume_is_true(const struct pool_volume *record)
 {
 	const struct volume *v = volume_of(record->uuid);
@@ -87,7 +92,7 @@ static bool volume_is_true(const struct pool_volume *record)
 	for_each_clause(c, &f.advice) {
 		if (c->advice == ADVICE_ADD_MACHINE && has_machines(record))
 			return complain("v%u needs no other machine", v->nr);
-		for (u32 i = 0; c->advice == ADVICE_RESCUE && i < c->on.nr; i++)
+		for (u32 i = 0; advises_rescue(c) && i < c->on.nr; i++)
 			if (node_of(c->on.id[i])->copy[v->nr].state != COPY_UP ||
 			    node_of(c->on.id[i])->witness)
 				return complain("n%u cannot rescue v%u", c->on.id[i], v->nr);
@@ -285,7 +290,7 @@ static void follow(const struct finding *f, void *unused)
 			net_heal();
 		else if (c->advice == ADVICE_AWAIT_CATALOG || c->advice == ADVICE_RESCUE_CATALOG)
 			root_rescue();
-		else if (c->advice == ADVICE_RESCUE || c->advice == ADVICE_RESTORE ||
+		else if (advises_rescue(c) || c->advice == ADVICE_RESTORE ||
 			 c->advice == ADVICE_DELETE || c->advice == ADVICE_ASK_COPY ||
 			 (c->advice == ADVICE_ADD_MACHINE && !add_machine(false)))
 			give_up(f);

@@ -183,6 +183,7 @@ struct snapshot {
  * @misses_verify, @verified_in_part: the next comparison leaves members out; the last one has
  * @differs, @found_differing: its copies differ; the last comparison has found that
  * @fenced_at: for each node, the entry that has fenced it, or 0
+ * @alone: the member that commits without its witness, so that no other may lead; or 0
  * @from, @replaces, @before: what the command for a clone or a rollback has meant
  * @founders, @made, @begun: a bit for each founder of a clone; if it has had its copy; if that ran
  */
@@ -208,6 +209,7 @@ struct volume {
 
 	struct sight_group group;
 	struct node *leader;
+	u32 alone;
 	u32 next_id;
 	u64 fenced_at[NODES];
 	u64 index;
@@ -501,7 +503,7 @@ static inline bool mishap(void)
 #define WITNESS_COUNTERS(X) \
 	X(witnesses_late) X(witnesses_joined) X(witnesses_replaced) X(witnesses_dropped) \
 	X(witnesses_led) X(logs_renewed) X(logs_refused) X(log_room_advised) X(ready_with_witness) \
-	X(waits_for_data) X(witnesses_at_end)
+	X(waits_for_data) X(gone_alone) X(witnesses_at_end)
 
 #define AS_FIELD(name) u64 name;
 extern struct counters { COUNTERS(AS_FIELD) WITNESS_COUNTERS(AS_FIELD) } count;

@@ -63,6 +63,9 @@ fires "one that is broken" RaftblkThinPoolBroken '{uuid="1"}' \
 fires "a pool's volume that has stopped" RaftblkPoolVolumeStopped '{uuid="1"}' \
 	"raftblk_pool_volume_state{$A,state=\"stopped\"}=1x30" \
 	"raftblk_pool_volume_state{$B,state=\"degraded\"}=1x30"
+fires "one whose writes are on one machine" RaftblkPoolVolumeAlone '{uuid="1"}' \
+	"raftblk_pool_volume_alone_since_timestamp_seconds{$A}=1700000000x30" \
+	"raftblk_pool_volume_good_copies{$B}=1x30"
 AFTER=61m fires "one that lacks a copy for long" RaftblkPoolVolumeLacksCopy '{uuid="1"}' \
 	"raftblk_pool_volume_good_copies{$A}=2x250" "raftblk_pool_volume_wanted_copies{$A}=3x250" \
 	"raftblk_pool_volume_good_copies{$B}=2x200 3x50" "raftblk_pool_volume_wanted_copies{$B}=3x250"

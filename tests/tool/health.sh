@@ -130,6 +130,13 @@ judged "a voter is far behind" "m[2]['lag_time'] = 45000" \
 judged "a learner may be" "m.append(learner(4, lag_time=45000))" "0 OK: any one of n1, n2 and n3 may fail. Next: ."
 judged "the witness could not help" "m[1]['troubles'] = ['past-witness']; m[2] = witness(3)" \
 	"10 CATCHING UP: n2 lacks writes that the witness no longer has; until this is done, $RISK. Next: ."
+ALONE="m[2] = witness(3); m[0].update(flags=['old', 'new', 'alone'], alone_since=1700000000)"
+SINCE="only n1 has the writes since 2023-11-14 22:13:20"
+judged "this one is alone" "$ALONE; m[1]['incomplete'] = True" \
+	"11 DEGRADED: $SINCE; n2 catching up; $RISK. Next: ."
+judged "it was alone, and has lost entries" \
+	"$ALONE; v.update(quorum=False, leader=0, electing=20000, proof=7, pool='tank')" \
+	"13 STOPPED: no member can lead, and I/O waits: n1 may lack writes that were completed, because of a damaged log or an older copy of a disk. Next: this does not end by itself; 'raftblk rescue tank/vol0 --force' on n1 goes on with the newest copy."
 judged "a member has lost entries" "m[2]['troubles'] = ['lost-log']" \
 	"11 DEGRADED: n3 has lost a part of its log; $RISK. Next: ."
 judged "leaders keep changing" "v['leaders_lost'] = 4" \

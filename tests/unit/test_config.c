@@ -59,7 +59,7 @@ TEST(config_refused, "config: invalid configurations are refused")
 	REFUSED(d.member[1].id = 0);
 	REFUSED(d.member[1].id = cpu_to_le32(4));	/* not given out yet */
 	REFUSED(d.next_id = 0);
-	REFUSED(d.member[2].flags |= 0x20);
+	REFUSED(d.member[2].flags |= 0x40);
 	REFUSED(d.member[2].flags |= RAFTBLK_MEMBER_STAYS);
 	REFUSED(d.member[2].flags = NEW | RAFTBLK_MEMBER_STAYS);
 	REFUSED(d.member[2].flags = RAFTBLK_MEMBER_STAYS);

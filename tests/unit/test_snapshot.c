@@ -62,6 +62,15 @@ TEST(snapshot_founders, "snapshot: founders keep only each other, and no promise
 	CHECK(!ckpt.promise[0].id);
 }
 
+TEST(snapshot_founder_alone, "snapshot: no founder of a clone is alone")
+{
+	struct raftblk_snapshot_facts f = good();
+
+	raftblk_config_set_alone(&config, 2, 1);
+	CHECK_EQ(raftblk_ckpt_founder(&ckpt, &f, (u32[]){ 30, 20 }, 2), 0);
+	CHECK(!raftblk_config_alone_id(&ckpt.applied.config));
+}
+
 static void note(struct raftblk_config_trail *t, u64 index, u32 next_id)
 {
 	struct raftblk_disk_config d;

@@ -88,6 +88,8 @@ bool device_is_only_copy(const struct device *dev, const struct raftblk_super *s
 
 	if (!first_slot_newest(dev, s, &newest))
 		return false;
+	if (raftblk_config_alone_id(c) == s->node_id)
+		return true;
 	for (u32 i = 0; i < c->nr; i++) {
 		if (!raftblk_member_has_data(&c->member[i]))
 			continue;

@@ -10,7 +10,7 @@
 static void add_member(struct raftblk_copy_facts *f, const struct nl_volume *vol,
 		       const struct nl_member *m)
 {
-	f->flags = m->flags;
+	f->flags = m->flags | (m->has.alone_since ? RAFTBLK_MEMBER_ALONE : 0);
 	f->self = m->self;
 	f->away = m->has.away;
 	f->incomplete = m->self ? vol->has.catchup : m->incomplete;
@@ -45,7 +45,7 @@ enum raftblk_copy_state observe_as_leader(const struct nl_volume *vol, const str
 {
 	struct raftblk_copy_facts f = observe_member(vol, m);
 
-	f.away = !m->self && (f.away || !m->has.lag);
+	f.away = !m->self && (f.away || (!m->has.lag && !m->rests));
 	return raftblk_copy_state(&f);
 }
 

@@ -31,11 +31,12 @@ static const char *const spec_member_flag_names[] = {
 	[2] = "promote",
 	[3] = "witness",
 	[4] = "stays",
+	[5] = "alone",
 };
 
 const struct spec_enum spec_member_flag = {
 	.names = spec_member_flag_names,
-	.nr = 5,
+	.nr = 6,
 };
 
 static const char *const spec_trouble_names[] = {
@@ -418,6 +419,8 @@ static const struct spec_attr spec_set_member_attrs[] = {
 	  .hint = SPEC_HINT_HEX, .min_len = 32, .max_len = 32 },
 	{ SPEC_FIELD(nl_member, encrypted, 42, SPEC_BOOL) },
 	{ SPEC_FIELD(nl_member, machine, 43, SPEC_U32) },
+	{ SPEC_FIELD(nl_member, rests, 44, SPEC_BOOL) },
+	{ SPEC_FIELD(nl_member, alone_since, 45, SPEC_U64) },
 	{ SPEC_FIELD(nl_member, part, 0, SPEC_STRING) },
 	{ SPEC_FIELD(nl_member, host, 0, SPEC_STRING) },
 	{ SPEC_FIELD(nl_member, copies, 0, SPEC_U64) },
@@ -425,7 +428,7 @@ static const struct spec_attr spec_set_member_attrs[] = {
 
 const struct spec_set spec_set_member = {
 	.attrs = spec_set_member_attrs,
-	.nr = 37,
+	.nr = 39,
 	.size = sizeof(struct nl_member),
 };
 

@@ -246,6 +246,8 @@ struct nl_member {
 	const char *public_key;
 	bool encrypted;
 	u64 machine;
+	bool rests;
+	u64 alone_since;
 	const char *part;
 	const char *host;
 	u64 copies;
@@ -254,7 +256,7 @@ struct nl_member {
 		u8 connected_control, connected_data, tx_bytes, rx_bytes, tx_messages, rx_messages;
 		u8 reconnects, last_error, incomplete, replaces, lag_time, runs_at, copy_at, away;
 		u8 catchup, offered_features, needs_release, troubles, unheard_ids, writes, fenced;
-		u8 public_key, encrypted, machine, part, host, copies;
+		u8 public_key, encrypted, machine, rests, alone_since, part, host, copies;
 	} has;
 };
 extern const struct spec_set spec_set_member;

@@ -44,6 +44,14 @@ struct nl_member *member_self(struct nl_volume *vol)
 	return list_find(vol->members, self, true);
 }
 
+struct nl_member *member_alone(const struct nl_volume *vol)
+{
+	list_for_each(m, vol->members)
+		if (m->has.alone_since)
+			return m;
+	return NULL;
+}
+
 struct nl_member *member_find(struct nl_volume *vol, u64 id)
 {
 	return list_find(vol->members, id, id);

@@ -29,6 +29,9 @@ struct nl_member *member_find(struct nl_volume *vol, u64 id);
 /* This machine's member of a volume, or NULL. */
 struct nl_member *member_self(struct nl_volume *vol);
 
+/* The member that alone has the newest writes, or NULL. */
+struct nl_member *member_alone(const struct nl_volume *vol);
+
 /* Does this machine use the volume as a client, without being a member? */
 bool member_is_client(struct nl_volume *vol);
 

@@ -192,6 +192,14 @@ bool health_needs_copy(struct nl_volume *vol, u64 id, char why[HEALTH_TEXT])
 	return warn(&v, why);
 }
 
+static void state_alone(struct view *v)
+{
+	struct nl_member *m = member_alone(v->vol);
+
+	if (m)
+		state(v, CONDITION_ALONE, .on = facts_bit(v->vol, m->id), .amount = m->alone_since);
+}
+
 /* ---- while I/O waits ---- */
 
 static void state_waits(struct view *v)
@@ -204,6 +212,7 @@ static void state_waits(struct view *v)
 		return;
 	case RAFTBLK_CAUSE_DATA_MISSING:
 		state(v, data ? CONDITION_DATA_AWAY : CONDITION_DATA_MISSING, .on = data);
+		state_alone(v);
 		return;
 	case RAFTBLK_CAUSE_NOBODY_CAN_LEAD:
 		state(v, CONDITION_NOBODY_CAN_LEAD, .on = troubled(v, RAFTBLK_TROUBLE_LOST_LOG));
@@ -235,6 +244,12 @@ static void state_waits(struct view *v)
 /* No member will ever lead.  Nothing is lost by waiting, but nothing is gained. */
 static void advise_way_out(struct view *v)
 {
+	u32 alone = raftblk_facts_flagged(&v->facts, RAFTBLK_MEMBER_ALONE);
+
+	if (alone) {
+		advise(v, ADVICE_RESCUE_ALONE, .on = alone);
+		return;
+	}
 	if (v->vol->has.pool) {
 		advise(v, v->facts.nr == 1 ? ADVICE_RESCUE_ONLY_COPY : ADVICE_RESCUE_POOLED);
 		return;
@@ -256,7 +271,7 @@ static void advise_waits(struct view *v)
 		health_advise_start_or_rescue(v, away & with_data(v), true);
 		break;
 	case RAFTBLK_CAUSE_NOBODY_CAN_LEAD:
-		if (away & voters(v))
+		if (away & voters(v) && !member_alone(v->vol))
 			health_advise_start_or_rescue(v, away & voters(v), false);
 		else
 			advise_way_out(v);
@@ -398,6 +413,7 @@ static void explain_working(struct view *v)
 
 	if (v->facts.no_service)
 		explain(v, CONDITION_NO_SERVICE, ADVICE_ASK_SERVICES, 0);
+	state_alone(v);
 	if (v->vol->groups)
 		health_explain_shards(v);
 	else if (member_is_client(v->vol))

@@ -5,6 +5,7 @@
 
 #include "../disk/advice.h"
 #include "../lib/address.h"
+#include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/terminal.h"
 #include "../lib/text.h"
@@ -96,6 +97,8 @@ static bool add_of_clause(char *text, const char *name, const struct view *v,
 		add_hosts(text, v, c->on, c->either ? "or" : "and");
 	else if (!strcmp(name, "any"))
 		add_hosts(text, v, c->on, "or");
+	else if (!strcmp(name, "time"))
+		add(text, "%s", TIME_TEXT(c->amount * RAFTBLK_NSEC_PER_SEC));
 	else if (!strcmp(name, "count"))
 		add(text, "%u", c->count);
 	else if (!strcmp(name, "number"))

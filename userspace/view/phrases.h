@@ -11,6 +11,7 @@
  *	{count} {number}		the clause's count, in digits and as a word
  *	{one|many}			the words that fit the count, or else the members
  *	{amount} {seconds} {errno}	its amount: as it is, in ms, or as an error
+ *	{time}				its amount: in seconds since 1970
  *	{user} {others} {shards}	its amount: as a node id, a set of members, or of shards
  *	{text}				its text
  *	{volume} {pool} {full}		names: VOLUME, POOL, and POOL/VOLUME or VOLUME
@@ -80,6 +81,7 @@
 	X(ALL_COPIES, "each of {all} shards has {count} cop{y|ies}") \
 	X(FEW_COPIES, "{count} of {all} shards {has|have} {amount} of {copies} copies") \
 	X(FEW_COPIES_TOO, ", and {count} {has|have} {amount}") \
+	X(ALONE, "only {hosts} has the writes since {time}") \
 	X(NO_SERVICE, "the service runs nowhere") \
 	X(NO_STANDBY, "no other machine could take the service") \
 	X(SERVICE_NEEDS_COPY, "this machine cannot take the service without a copy") \
@@ -200,6 +202,8 @@
 	/* no member will ever lead */ \
 	X(RESCUE_ONLY_COPY, "this does not end by itself; 'raftblk rescue {full} --force' goes on " \
 	  "with what the only copy has") \
+	X(RESCUE_ALONE, "this does not end by itself; 'raftblk rescue {full} --force' on {hosts} " \
+	  "goes on with the newest copy") \
 	X(RESCUE_POOLED, "this does not end by itself; 'raftblk help rescue' says what to do") \
 	X(RESCUE_BEST, "this does not end by itself: make a new volume from the best copy. Run " \
 	  "'raftblk down {name} --force' on all machines, and follow") \

@@ -62,6 +62,10 @@ static void add_behind(struct table *t, struct nl_volume *vol, struct nl_member 
 		table_add(t, LAST, "not complete");
 		return;
 	}
+	if (m->rests) {
+		table_add(t, LAST, "rests");
+		return;
+	}
 	if (!m->lag) {
 		table_add(t, LAST, m->has.lag ? "up to date" : "-");
 		return;

@@ -9,7 +9,7 @@ static_assert(sizeof(struct raftblk_disk_config) <= RAFTBLK_CONFIG_BYTES &&
 
 #define VOTES		(RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW)
 #define MEMBER_FLAGS	(VOTES | RAFTBLK_MEMBER_PROMOTE | RAFTBLK_MEMBER_WITNESS | \
-			 RAFTBLK_MEMBER_STAYS)
+			 RAFTBLK_MEMBER_STAYS | RAFTBLK_MEMBER_ALONE)
 
 void raftblk_addr_encode(const struct raftblk_addr *a, u8 *family, __le16 *port, u8 *ip)
 {
@@ -72,8 +72,11 @@ void raftblk_config_encode(const struct raftblk_config *c, struct raftblk_disk_c
 	d->open_sectors = cpu_to_le32(c->open_sectors);
 	d->io_settings = cpu_to_le32((c->io_timeout_ms & ~RAFTBLK_QUORUM_READS) |
 				     (c->quorum_reads ? RAFTBLK_QUORUM_READS : 0));
-	for (i = 0; i < c->nr && i < RAFTBLK_MAX_MEMBERS; i++)
+	for (i = 0; i < c->nr && i < RAFTBLK_MAX_MEMBERS; i++) {
 		raftblk_member_encode(&c->member[i], &d->member[i]);
+		if (c->member[i].flags & RAFTBLK_MEMBER_ALONE)
+			d->member[i].replaces = cpu_to_le32(c->alone_since);
+	}
 }
 
 static u32 members_with(const struct raftblk_config *c, u8 flags)
@@ -92,12 +95,15 @@ static u32 members_with_data(const struct raftblk_config *c)
 	return ~members_with(c, RAFTBLK_MEMBER_WITNESS);
 }
 
-/* Check RAFTBLK_MEMBER_STAYS and @replaces, see raftblk_config_decode(). */
+/* Check the rare flags and @replaces, see raftblk_config_decode(). */
 static bool member_makes_sense(const struct raftblk_config *c, const struct raftblk_member *m)
 {
 	u8 votes = m->flags & VOTES;
 
 	if ((m->flags & RAFTBLK_MEMBER_STAYS) && votes != RAFTBLK_MEMBER_OLD)
+		return false;
+	if ((m->flags & RAFTBLK_MEMBER_ALONE) &&
+	    (m->flags != (VOTES | RAFTBLK_MEMBER_ALONE) || raftblk_config_alone_id(c) != m->id))
 		return false;
 	return !m->replaces ||
 	       (!votes && m->replaces != m->id && raftblk_config_find(c, m->replaces) >= 0);
@@ -123,6 +129,10 @@ int raftblk_config_decode(struct raftblk_config *c, const struct raftblk_disk_co
 		/* c->nr counts the members decoded so far, and only those are searched. */
 		if (!m->id || m->id >= c->next_id || raftblk_config_find(c, m->id) >= 0)
 			return -EPROTO;
+		if (m->flags & RAFTBLK_MEMBER_ALONE) {
+			c->alone_since = m->replaces;
+			m->replaces = 0;
+		}
 		c->nr++;
 	}
 	for (i = 0; i < nr; i++)
@@ -151,6 +161,18 @@ int raftblk_config_find(const struct raftblk_config *c, u32 id)
 u32 raftblk_config_data_voters(const struct raftblk_config *c)
 {
 	return hweight32(members_with(c, VOTES) & members_with_data(c));
+}
+
+void raftblk_config_set_alone(struct raftblk_config *c, u32 id, u32 since)
+{
+	u32 i;
+
+	for (i = 0; i < c->nr; i++) {
+		c->member[i].flags &= ~RAFTBLK_MEMBER_ALONE;
+		if (c->member[i].id == id)
+			c->member[i].flags |= RAFTBLK_MEMBER_ALONE;
+	}
+	c->alone_since = id ? since : 0;
 }
 
 bool raftblk_config_same_kinds(const struct raftblk_config *a, const struct raftblk_config *b)
@@ -284,7 +306,8 @@ void raftblk_config_remove(struct raftblk_config *c, u32 id)
 	if (slot < 0)
 		return;
 	if (raftblk_member_votes(&c->member[slot]))
-		c->member[slot].flags &= ~(RAFTBLK_MEMBER_NEW | RAFTBLK_MEMBER_STAYS);
+		c->member[slot].flags &= ~(RAFTBLK_MEMBER_NEW | RAFTBLK_MEMBER_STAYS |
+					   RAFTBLK_MEMBER_ALONE);
 	else
 		member_drop(c, slot);
 }
@@ -295,7 +318,7 @@ void raftblk_config_demote(struct raftblk_config *c, u32 id)
 
 	if (slot < 0 || !raftblk_member_votes(&c->member[slot]))
 		return;
-	c->member[slot].flags &= ~RAFTBLK_MEMBER_NEW;
+	c->member[slot].flags &= ~(RAFTBLK_MEMBER_NEW | RAFTBLK_MEMBER_ALONE);
 	c->member[slot].flags |= RAFTBLK_MEMBER_STAYS;
 }
 

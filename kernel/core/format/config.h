@@ -48,6 +48,7 @@ struct raftblk_member {
  * @index: index of the entry that set this configuration; 0 for the first one of a volume
  * @next_id: lowest node id that was never given out; ids are not reused
  * @open_sectors, @io_timeout_ms, @quorum_reads: see struct raftblk_disk_config
+ * @alone_since: if a member has RAFTBLK_MEMBER_ALONE: since when, in seconds since 1970
  *
  * A joint configuration (Raft thesis, 4.3) has two sets of voters.  The outgoing voters have
  * RAFTBLK_MEMBER_OLD, and the incoming voters have RAFTBLK_MEMBER_NEW.  In any other configuration,
@@ -59,6 +60,7 @@ struct raftblk_config {
 	u32 next_id;
 	u32 open_sectors;
 	u32 io_timeout_ms;
+	u32 alone_since;
 	bool quorum_reads;
 	struct raftblk_member member[RAFTBLK_MAX_MEMBERS];
 };
@@ -81,7 +83,8 @@ void raftblk_config_encode(const struct raftblk_config *c, struct raftblk_disk_c
  * - the outgoing or the incoming voters include no member with data;
  * - an id is 0, used twice or not below next_id;
  * - the number of members, a flag or an address is not valid;
- * - a member has RAFTBLK_MEMBER_STAYS, but is not an outgoing voter that loses its vote; or
+ * - a member has RAFTBLK_MEMBER_STAYS, but is not an outgoing voter that loses its vote;
+ * - a member has RAFTBLK_MEMBER_ALONE, but is no voter with data, or is not the only such one; or
  * - a voter has @replaces set, or @replaces does not name another member.
  *
  * Sets c->index to 0, because the payload of an entry does not contain the entry's index.
@@ -153,6 +156,20 @@ static inline bool raftblk_member_has_data(const struct raftblk_member *m)
 
 /* The number of voters that have data.  If there is only one, it has to stay a voter. */
 u32 raftblk_config_data_voters(const struct raftblk_config *c);
+
+/* Return the member that has RAFTBLK_MEMBER_ALONE, or 0. */
+static inline u32 raftblk_config_alone_id(const struct raftblk_config *c)
+{
+	u32 i;
+
+	for (i = 0; i < c->nr; i++)
+		if (c->member[i].flags & RAFTBLK_MEMBER_ALONE)
+			return c->member[i].id;
+	return 0;
+}
+
+/* Give RAFTBLK_MEMBER_ALONE to member @id, or to nobody if @id is 0. */
+void raftblk_config_set_alone(struct raftblk_config *c, u32 id, u32 since);
 
 /* Return false if any member is a witness in one configuration, and has data in the other. */
 bool raftblk_config_same_kinds(const struct raftblk_config *a, const struct raftblk_config *b);

@@ -77,6 +77,7 @@ int raftblk_ckpt_founder(struct raftblk_ckpt *c, const struct raftblk_snapshot_f
 			config->member[kept++] = config->member[i];
 	memset(config->member + kept, 0, (config->nr - kept) * sizeof(config->member[0]));
 	config->nr = kept;
+	raftblk_config_set_alone(config, 0, 0);
 	config->index = f->last.index;
 	/* A later snapshot may know of promises that an earlier one of another member lacks. */
 	memset(c->promise, 0, sizeof(c->promise));

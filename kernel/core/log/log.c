@@ -179,8 +179,10 @@ int raftblk_log_append(struct raftblk_log *log, const struct raftblk_entry *e)
 	}
 	while (log->first <= log->ckpt_index &&
 	       (log->last - log->first + 1 >= log->max_entries - spare_entries ||
-		!ring_fits(log, log->head_pos, sectors + spare)))
+		!ring_fits(log, log->head_pos, sectors + spare))) {
 		drop_oldest(log);
+		log->wrapped = log->witness;
+	}
 
 	to = slot_of(log, ++log->last);
 	*to = *e;
@@ -240,6 +242,7 @@ void raftblk_log_reset(struct raftblk_log *log, u64 index, u64 term)
 	log->pending_sectors = 0;
 	log->trim_next = log->first;
 	log->head_pos = log->tail_pos;
+	log->wrapped = false;
 	log->cut_from = 0;
 }
 

@@ -81,6 +81,7 @@ struct raftblk_log_write {
  * @cached_bytes: memory that all payloads take, see raftblk_entry_memory()
  * @trim_next: no entry below this index has a payload in memory
  * @witness: this member has a log, but no data area; see raftblk_log_append()
+ * @wrapped: this witness has dropped an entry for room since its start, and since its boundary
  * @cut_from: lowest index that was cut since the replica last handled cuts; 0: nothing was cut
  */
 struct raftblk_log {
@@ -112,6 +113,7 @@ struct raftblk_log {
 	u64 cached_bytes;
 	u64 trim_next;
 	bool witness;
+	bool wrapped;
 	u64 cut_from;
 };
 

@@ -13,6 +13,9 @@
 #define RAFTBLK_HEALTH_UNHEARD		0x20	/* in a report: the sender does not hear it */
 #define RAFTBLK_HEALTH_ELECTED		0x40	/* the leader: has just replaced a lost one */
 #define RAFTBLK_HEALTH_FOLLOWED		0x80	/* in a report: the sender follows it */
+#define RAFTBLK_HEALTH_RESTS		0x100	/* a witness that gets no entries */
+#define RAFTBLK_HEALTH_ALONE		0x200	/* in a report: it has RAFTBLK_MEMBER_ALONE */
+#define RAFTBLK_HEALTH_WRAPPED		0x400	/* a witness, about itself: its log is full */
 #define RAFTBLK_HEALTH_TROUBLE_SHIFT	16	/* enum raftblk_trouble begins at this bit */
 
 /**
@@ -20,7 +23,8 @@
  * @flags: RAFTBLK_HEALTH_*
  * @away_ms: for how long it has not answered
  * @lag, @lag_ms: number of entries that it has not acknowledged, and the age of the oldest.  In its
- *	report about itself, @lag is the first entry of its log
+ *	report about itself, @lag is the first entry of its log.  With RAFTBLK_HEALTH_ALONE, @lag is
+ *	since when, in seconds since 1970
  * @source, @chunk_sectors, @done, @left, @received, @rate, @left_ms: see struct
  *	raftblk_catchup_progress
  */

@@ -56,11 +56,12 @@ bool raft_is_witness(const struct raft *r)
 }
 
 /*
- * Three kinds of voters do not stand for election:
+ * Four kinds of voters do not stand for election:
  * - one that may have lost acknowledged entries, until it has them again.  If these entries were
  *   committed with its help, the voters that lack them could elect it, and the entries would be
  *   lost (rule 10);
  * - one that is catching up, because it lacks data;
+ * - one that knows that another member commits alone;
  * - one whose disk does not answer, because it cannot store a new term, and so must not send it.
  *
  * A member that loses its vote by an uncommitted configuration may still stand.  The others may
@@ -71,7 +72,8 @@ bool raft_is_witness(const struct raft *r)
 bool raft_may_campaign(const struct raft *r)
 {
 	return (raft_has_vote(r) || raftblk_config_votes(raft_config_committed(r), r->id)) &&
-	       !r->proof.index && !r->incomplete && !r->removed && !r->stuck.disk;
+	       !r->proof.index && !r->incomplete && !r->removed && !r->stuck.disk &&
+	       !raft_leaves_lead_to_other(r);
 }
 
 /* Term or vote has changed.  What depends on them is not sent before they are durable (rule 1). */
@@ -167,6 +169,9 @@ void raft_become_leader(struct raft *r, u64 now)
 		p->lease_at = 0;
 		p->read_acked = 0;
 		p->progress_at = now;
+		p->stored = 0;
+		p->stored_at = now;
+		p->awaited = false;
 		p->heartbeat_at = now + r->params.heartbeat_ns;
 		p->owe.heartbeat = true;
 		p->holding = false;
@@ -175,6 +180,7 @@ void raft_become_leader(struct raft *r, u64 now)
 	}
 	raft_lease_renew(r);
 	raft_lead_noop(r, now);
+	raft_witness_begin(r, now);
 }
 
 void raft_init(struct raft *r, u32 id, const struct raft_params *params,
@@ -262,6 +268,9 @@ void raft_log_durable(struct raft *r, u64 now)
 	struct raft_peer *p;
 
 	if (r->role == RAFT_LEADER) {
+		p = r->witness.on ? raft_peer(r, r->id) : NULL;
+		if (p)
+			raft_copy_stored(r, now, p - r->peer, r->log->durable);
 		raft_lead_commit(r);
 		raft_config_step(r, now);
 		return;

@@ -158,6 +158,7 @@ struct raft {
 	struct raft_recall recall;
 	struct raft_stuck stuck;
 	struct raft_quiet quiet;
+	struct raft_witness witness;
 
 	struct raftblk_config config;
 	struct {
@@ -285,7 +286,8 @@ void raft_log_durable(struct raft *r, u64 now);
  * raft_lag_is_known() - do a member's acknowledgements show how far it is behind?
  *
  * False while the member is catching up.  It may then have acknowledged the whole log, but it still
- * lacks older data.  Also false if the member has not acknowledged anything to this leader yet.
+ * lacks older data.  Also false if the member has not acknowledged anything to this leader yet, or
+ * if it is a witness that rests.
  */
 bool raft_lag_is_known(const struct raft *r, u32 slot);
 
@@ -436,6 +438,16 @@ const struct raft_peer *raft_furthest(const struct raft *r, u32 mask);
  */
 bool raft_waits_for_data(const struct raft *r, u64 now);
 
+/* Is the member in @slot a pool's witness?  Its boundaries are routine, and are no catch-up. */
+bool raft_may_rest(const struct raft *r, u32 slot);
+/* Leader: does this witness get no entries now, because no commit needs it? */
+bool raft_rests(const struct raft *r, u32 slot);
+/* Leader: has this pool's witness still to acknowledge an entry or a boundary? */
+bool raft_witness_lacks(const struct raft *r, u32 slot);
+
+/* Leader: the member in @slot was just told its boundary. */
+void raft_copy_returns(struct raft *r, u64 now, u32 slot);
+
 /* Does the log lack room for what the leader sent, so that it needs a checkpoint? */
 bool raft_lacks_room(const struct raft *r);
 
@@ -536,6 +548,22 @@ static inline void raft_set_device(struct raft *r, const struct raft_device *dev
 static inline void raft_set_lost_blocks(struct raft *r, bool any)
 {
 	r->lost_blocks = any;
+}
+
+/* This is a volume of a pool.  @clock: add this to a time to get the time since 1970. */
+void raft_set_pool(struct raft *r, u64 clock);
+
+/* This member could name @boundary.  Up to there, entry @changed is the last that is no write. */
+static inline void raft_set_boundary(struct raft *r, u64 boundary, u64 changed)
+{
+	r->witness.boundary = boundary;
+	r->witness.due = max(r->witness.due, changed);
+}
+
+static inline void raft_peer_log_begins(struct raft *r, u32 slot, u64 first, bool wrapped)
+{
+	r->peer[slot].log_first = first;
+	r->peer[slot].log_wrapped = wrapped;
 }
 
 static inline void raft_set_busy(struct raft *r, bool busy)

@@ -21,7 +21,7 @@ static u32 raft_random(struct raft *r)
  * proposed the configuration may still lead, and relies on this member not to stand for election
  * while it hears from that leader.
  */
-static bool raft_is_alone(const struct raft *r)
+static bool raft_is_only_voter(const struct raft *r)
 {
 	int slot = raftblk_config_find(&r->config, r->id);
 
@@ -59,7 +59,7 @@ void raft_election_reset(struct raft *r, u64 now)
 	if (!raft_may_campaign(r)) {
 		r->election.first = RAFT_NEVER;
 		r->election.at = RAFT_NEVER;
-	} else if (r->role == RAFT_FOLLOWER && raft_is_alone(r)) {
+	} else if (r->role == RAFT_FOLLOWER && raft_is_only_voter(r)) {
 		r->election.first = now;
 		r->election.at = now;
 	} else {

@@ -105,6 +105,7 @@ u64 raft_quiet_deadline(const struct raft *r);
 /* raft_read.c */
 /* Compute the lease again: an answer to a heartbeat has come, or the members have changed. */
 void raft_lease_renew(struct raft *r);
+u64 raft_lease_ns(const struct raft *r);
 
 /* raft_recall.c */
 void raft_recall_init(struct raft *r, u64 now, u64 life);
@@ -133,5 +134,22 @@ void raft_askers_told(struct raft *r, u64 now, u32 mask);
 void raft_peers_rebuild(struct raft *r, const struct raftblk_config *config);
 void raft_config_step(struct raft *r, u64 now);
 bool raft_is_whole(const struct raft_peer *p);
+
+/* raft_witness.c */
+/* The members have changed. */
+void raft_witness_find(struct raft *r);
+/* Does another member commit alone?  Then this member may lack committed entries. */
+bool raft_leaves_lead_to_other(const struct raft *r);
+/* Return the last entry that this leader may commit without a majority, or 0. */
+u64 raft_alone_commit(const struct raft *r);
+int raft_propose_alone(struct raft *r, u64 now, bool alone);
+/* Return the last entry that the member in @slot may get now. */
+u64 raft_send_limit(const struct raft *r, u32 slot);
+bool raft_witness_skips(const struct raft *r, u32 slot);
+/* The member in @slot, which may be this leader, has stored the log up to @index. */
+void raft_copy_stored(struct raft *r, u64 now, u32 slot, u64 index);
+/* This member has become leader. */
+void raft_witness_begin(struct raft *r, u64 now);
+void raft_witness_step(struct raft *r, u64 now);
 
 #endif /* RAFTBLK_RAFT_INTERNAL_H */

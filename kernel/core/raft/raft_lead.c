@@ -125,6 +125,7 @@ int raft_transfer(struct raft *r, u64 now, u32 to)
 	if (!raftblk_member_has_data(&r->config.member[slot]))
 		return -EOPNOTSUPP;
 	if (r->lead.paused || r->peer[slot].incomplete || r->peer[slot].disk_stuck ||
+	    raftblk_config_alone_id(&r->config) ||
 	    now >= r->peer[slot].heard_at + r->params.election_ns)
 		return -EAGAIN;
 	raft_lead_wanted(r, now);
@@ -195,7 +196,7 @@ void raft_lead_commit(struct raft *r)
 	/* The leader's own disk counts like any other, so a single voter also waits for it. */
 	for (i = 0; i < r->config.nr; i++)
 		value[i] = raft_is_self(r, i) ? r->log->durable : r->peer[i].counted;
-	agreed = raftblk_config_agreed(&r->config, value);
+	agreed = max(raftblk_config_agreed(&r->config, value), raft_alone_commit(r));
 	if (agreed <= r->commit)
 		return;
 	/* Rule 2: acknowledgements of older entries alone do not commit them. */
@@ -294,6 +295,8 @@ void raft_lead_tick(struct raft *r, u64 now)
 		if (!raft_is_self(r, i))
 			raft_lead_tick_peer(r, now, &r->peer[i]);
 	}
+	if (r->witness.on)
+		raft_witness_step(r, now);
 	raft_config_step(r, now);
 	raft_lead_hand_over(r, now);
 }
@@ -306,6 +309,9 @@ void raft_peer_connected(struct raft *r, u64 now, u32 id)
 		return;
 	raft_recall_check_again(r, now, p);
 	p->leaves_until = 0;
+	/* A witness that has lost entries would otherwise rest without them. */
+	if (raft_may_rest(r, p - r->peer))
+		r->witness.due = r->log->last;
 	if (r->role != RAFT_LEADER || p->progress != RAFT_STREAM)
 		return;
 	raft_lead_probe(p, p->match + 1);
@@ -329,7 +335,8 @@ static void raft_lead_matched(struct raft *r, u64 now, struct raft_peer *p, u64 
 		p->inflight_bytes = 0;
 	p->progress_at = now;
 	r->stuck.moved_at = now;
-	if (p->progress == RAFT_BEHIND && p->next >= r->log->first) {
+	if (p->progress == RAFT_BEHIND &&
+	    (p->next >= r->log->first || raft_rests(r, p - r->peer))) {
 		p->progress = RAFT_PROBE;
 		p->probe_sent = false;
 	}
@@ -350,8 +357,14 @@ static void raft_lead_acked(struct raft *r, u64 now, struct raft_peer *p, u64 in
 		return;
 	if (index > p->match)
 		raft_lead_matched(r, now, p, index);
-	if (!counts || index <= p->counted)
+	if (r->witness.on)
+		raft_copy_stored(r, now, p - r->peer, p->match);
+	if (!counts || index <= p->counted) {
+		/* The answer may have renewed the lease, or released entries. */
+		if (raftblk_config_alone_id(&r->config))
+			raft_lead_commit(r);
 		return;
+	}
 	p->counted = index;
 	raft_lead_commit(r);
 	if (r->lead.transfer_to == p->id && p->counted == r->log->last)
@@ -454,10 +467,11 @@ void raft_receive_heartbeat_resp(struct raft *r, u64 now, const struct raftblk_m
 /* How many entries from p->next on go into one append?  Stop at a payload that is not in memory. */
 u16 raft_gather(struct raft *r, const struct raft_peer *p, u32 *bytes)
 {
+	u64 limit = raft_send_limit(r, p - r->peer);
 	u16 nr = 0;
 
 	*bytes = 0;
-	while (nr < RAFTBLK_MSG_MAX_ENTRIES) {
+	while (nr < RAFTBLK_MSG_MAX_ENTRIES && p->next + nr <= limit) {
 		const struct raftblk_entry *e = raftblk_log_entry(r->log, p->next + nr);
 
 		if (!e || (e->bytes && !e->payload))
@@ -485,15 +499,26 @@ void raft_name_previous(const struct raft *r, const struct raft_peer *p, struct 
 	m->append.commit = r->commit;
 }
 
+/* The peer does not get entry p->next.  A witness that rests may stay as it is. */
+static void raft_lead_leave_behind(struct raft *r, struct raft_peer *p)
+{
+	if (raft_may_rest(r, p - r->peer)) {
+		if (!raft_witness_lacks(r, p - r->peer))
+			return;
+		p->owe.heartbeat = true;
+	}
+	p->progress = RAFT_BEHIND;
+	p->gap = r->log->first - 1;
+}
+
 bool raft_lead_poll(struct raft *r, u64 now, struct raft_peer *p, struct raftblk_msg *m)
 {
 	u32 bytes;
 
 	if (r->role != RAFT_LEADER || p->progress == RAFT_BEHIND)
 		return false;
-	if (p->next < r->log->first) {
-		p->progress = RAFT_BEHIND;
-		p->gap = r->log->first - 1;
+	if (p->next < r->log->first || raft_witness_skips(r, p - r->peer)) {
+		raft_lead_leave_behind(r, p);
 		return false;
 	}
 	m->type = RAFTBLK_MSG_APPEND;
@@ -525,7 +550,8 @@ bool raft_sends_soon(const struct raft *r, u64 index)
 		const struct raft_peer *p = &r->peer[i];
 
 		if ((r->role == RAFT_LEADER ? !raft_is_self(r, i) : raft_paxos_gives(r, p)) &&
-		    p->next <= index && index < p->next + RAFTBLK_MSG_MAX_ENTRIES)
+		    p->next <= index && index < p->next + RAFTBLK_MSG_MAX_ENTRIES &&
+		    !raft_rests(r, i))
 			return true;
 	}
 	return false;
@@ -538,7 +564,8 @@ static bool raft_sends_now(const struct raft *r, u32 slot)
 
 	if (r->role != RAFT_LEADER)
 		return raft_paxos_gives(r, p);
-	return !raft_is_self(r, slot) && p->progress == RAFT_STREAM && raft_window_open(r, p);
+	return !raft_is_self(r, slot) && p->progress == RAFT_STREAM && raft_window_open(r, p) &&
+	       !raft_rests(r, slot) && !raft_witness_skips(r, slot);
 }
 
 u64 raft_load(struct raft *r, u32 ready, u64 from)
@@ -579,16 +606,20 @@ bool raft_lag_is_known(const struct raft *r, u32 slot)
 {
 	const struct raft_peer *p = &r->peer[slot];
 
-	return r->role == RAFT_LEADER && (raft_is_self(r, slot) || (p->match && !p->incomplete));
+	return r->role == RAFT_LEADER && !raft_rests(r, slot) &&
+	       (raft_is_self(r, slot) || (p->match && (!p->incomplete || raft_may_rest(r, slot))));
 }
 
 u64 raft_lag_ns(const struct raft *r, u64 now, u32 slot)
 {
 	u64 match = raft_is_self(r, slot) ? r->log->durable : r->peer[slot].match;
-	const struct raftblk_entry *e = raftblk_log_entry(r->log, match + 1);
+	const struct raftblk_entry *e;
 
-	if (r->role != RAFT_LEADER || match >= r->log->last)
+	if (raft_may_rest(r, slot))
+		match = max(match, r->commit);
+	if (r->role != RAFT_LEADER || match >= r->log->last || raft_rests(r, slot))
 		return 0;
+	e = raftblk_log_entry(r->log, match + 1);
 	if (!e)
 		return now - r->peer[slot].lag_since;
 	if (e->term < r->term)

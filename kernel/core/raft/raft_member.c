@@ -52,6 +52,7 @@ void raft_peers_rebuild(struct raft *r, const struct raftblk_config *config)
 	r->config_gen++;
 	r->guest = 0;
 	r->poll_turn = 0;
+	raft_witness_find(r);
 	if (r->role == RAFT_LEADER) {
 		raft_lease_renew(r);
 		return;
@@ -165,6 +166,7 @@ int raft_propose_config(struct raft *r, u64 now, struct raftblk_config *c, u64 *
 void raft_boundary_named(struct raft *r, u32 slot, u64 index)
 {
 	r->peer[slot].gap = max(r->peer[slot].gap, index);
+	r->peer[slot].log_wrapped = false;
 }
 
 /* Is the peer complete: neither catching up nor about to? */
@@ -190,9 +192,11 @@ static bool raft_keeps_up(const struct raft *r, const struct raft_peer *p, u64 n
  */
 static bool raft_is_ready(const struct raft *r, const struct raft_peer *p, u64 now)
 {
-	return raft_is_whole(p) && p->progress == RAFT_STREAM &&
-	       now < p->heard_at + r->params.election_ns &&
-	       raft_keeps_up(r, p, now);
+	if (!raft_is_whole(p) || now >= p->heard_at + r->params.election_ns)
+		return false;
+	if (raft_rests(r, p - r->peer))
+		return p->counted >= r->config.index;
+	return p->progress == RAFT_STREAM && raft_keeps_up(r, p, now);
 }
 
 u32 raft_reachable(const struct raft *r, u64 now)
@@ -208,8 +212,8 @@ u32 raft_reachable(const struct raft *r, u64 now)
 		 * prove it, because the election sets it for all peers.
 		 */
 		if (r->config.member[i].id == r->id ||
-		    (p->lease_at && raft_is_whole(p) && !p->disk_stuck && now >= p->leaves_until &&
-		     now < p->heard_at + r->params.election_ns))
+		    (p->lease_at && (raft_is_whole(p) || raft_may_rest(r, i)) && !p->disk_stuck &&
+		     now >= p->leaves_until && now < p->heard_at + r->params.election_ns))
 			mask |= 1U << i;
 	}
 	return mask;
@@ -283,7 +287,9 @@ u32 raft_successor(const struct raft *r, u64 now)
 {
 	const struct raft_peer *best = raft_furthest(r, raft_reachable(r, now));
 
-	return best && best->counted + RAFT_HAND_OVER_LAG >= r->log->last ? best->id : 0;
+	if (!best || raftblk_config_alone_id(&r->config))
+		return 0;
+	return best->counted + RAFT_HAND_OVER_LAG >= r->log->last ? best->id : 0;
 }
 
 void raft_step_aside(struct raft *r, u64 now)

@@ -131,6 +131,9 @@ struct raft_vote {
  *	raft_lag_ns() still needs it when the log has dropped the entry
  * @progress_at: leader: when @match last changed or, if later, when the first of the appends in
  *	flight was sent.  If that is long ago, the appends in flight are lost
+ * @stored, @stored_at: leader beside a witness: how far this copy has stored the log, and since when
+ * @awaited: since then, writes have waited for this copy to take a boundary
+ * @log_first, @log_wrapped: first and wrapped of its log, by its last report
  * @holding: its last answer to a heartbeat said that it has the device open for writing
  * @disk_slow: that answer said that it does not want to lead, because its disk is slow
  * @disk_stuck: its last answer said that its disk does not answer
@@ -160,6 +163,11 @@ struct raft_peer {
 	u64 heartbeat_at;
 	u64 progress_at;
 	u64 lag_since;
+	u64 stored;
+	u64 stored_at;
+	bool awaited;
+	bool log_wrapped;
+	u64 log_first;
 	bool holding;
 	bool disk_slow;
 	bool disk_stuck;
@@ -381,6 +389,29 @@ struct raft_quiet {
 	bool objects;
 	u64 beat_at;
 	u64 ended_at;
+};
+
+/**
+ * struct raft_witness - raft_witness.c: the witness of a pool's volume
+ * @pool, @clock: see raft_set_pool()
+ * @on: this volume of a pool has a witness, or a member that is alone
+ * @boundary: set by the replica: the entry that this member would name as a boundary; 0: none
+ * @due: leader: a witness needs a boundary from this entry on, even while it rests
+ * @refresh_at: leader: when to raise @due although nothing has changed
+ * @awake: leader: the copies that work are no majority
+ * @paced: leader: another copy works
+ * @released: leader: entries up to here do not wait for a copy that works
+ */
+struct raft_witness {
+	bool pool;
+	bool on;
+	bool awake;
+	bool paced;
+	u64 clock;
+	u64 boundary;
+	u64 due;
+	u64 refresh_at;
+	u64 released;
 };
 
 #endif /* RAFTBLK_RAFT_PARTS_H */

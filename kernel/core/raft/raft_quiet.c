@@ -17,7 +17,13 @@ static u64 beats(const struct raft *r, u32 nr)
 	return nr * BEAT_TIMES * r->params.election_ns;
 }
 
-/* Does every member answer, and have the whole log? */
+static bool lacks_entries(const struct raft *r, u32 slot)
+{
+	return raft_rests(r, slot) ? raft_witness_lacks(r, slot) :
+				     r->peer[slot].counted != r->log->last;
+}
+
+/* Does every member answer, and have all that it should have? */
 bool raft_is_settled(const struct raft *r, u64 now)
 {
 	u32 i, reachable = raft_reachable(r, now);
@@ -25,8 +31,7 @@ bool raft_is_settled(const struct raft *r, u64 now)
 	if (!raft_leads(r) || r->commit != r->log->last || r->lead.transfer_to)
 		return false;
 	for (i = 0; i < r->config.nr; i++)
-		if (!(reachable & (1U << i)) ||
-		    (!raft_is_self(r, i) && r->peer[i].counted != r->log->last))
+		if (!(reachable & (1U << i)) || (!raft_is_self(r, i) && lacks_entries(r, i)))
 			return false;
 	return true;
 }

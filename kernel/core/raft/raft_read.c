@@ -2,6 +2,11 @@
 /* Reads: lease and ReadIndex (thesis, 6.4). */
 #include "raft_internal.h"
 
+u64 raft_lease_ns(const struct raft *r)
+{
+	return r->params.withhold_ns / 100 * r->params.lease_percent;
+}
+
 /*
  * A member that has answered a heartbeat elects no other leader for withhold_ns after
  * receiving it.  So a lease that is shorter and starts when the heartbeat was sent is safe,
@@ -12,12 +17,10 @@
  */
 u64 raft_lease_until(const struct raft *r, u64 now)
 {
-	u64 length = r->params.withhold_ns / 100 * r->params.lease_percent;
-
 	if (!r->lead.lease_from || !raft_leads(r) || r->lead.lease_lost ||
 	    r->params.quorum_reads || !raft_has_vote(r))
 		return 0;
-	return min(r->lead.lease_from, now) + length;
+	return min(r->lead.lease_from, now) + raft_lease_ns(r);
 }
 
 /*

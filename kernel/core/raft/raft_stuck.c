@@ -58,8 +58,8 @@ static bool raft_is_fit(const struct raft *r, u64 now, const struct raft_peer *p
 {
 	if (raft_has_asked(r, now, p))
 		return true;
-	return p->lease_at && now < p->heard_at + r->params.election_ns && raft_is_whole(p) &&
-	       !p->disk_stuck && p->progress != RAFT_BEHIND;
+	return p->lease_at && now < p->heard_at + r->params.election_ns && !p->disk_stuck &&
+	       (raft_may_rest(r, p - r->peer) || (raft_is_whole(p) && p->progress != RAFT_BEHIND));
 }
 
 /* Is there a majority of members that work, and another member in it that can lead? */
@@ -78,7 +78,8 @@ static bool raft_others_can(const struct raft *r, u64 now)
 		can_lead |= !raft_is_self(r, i) && (m->flags & RAFTBLK_MEMBER_NEW) &&
 			    raftblk_member_has_data(m);
 	}
-	return can_lead && raftblk_config_quorum(&r->config, mask);
+	return can_lead && !raftblk_config_alone_id(&r->config) &&
+	       raftblk_config_quorum(&r->config, mask);
 }
 
 void raft_patience_reset(struct raft *r)

@@ -267,6 +267,8 @@ static void replica_settle(struct raftblk_replica *rep)
 		return;
 	if (rep->cache.loading)
 		raftblk_loads_step(rep);
+	if (rep->raft.witness.on)
+		raftblk_boundary_step(rep);
 	raftblk_disk_step(rep);
 	raftblk_tell_changes(rep);
 	if (rep->pause.until)
@@ -351,7 +353,7 @@ static bool seldom_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_ms
 	    !o->pull.ctx && list_empty(&rep->change.waiting))
 		return false;
 	return raftblk_pull_answer(rep, slot, m) ||
-	       raftblk_grow_poll(rep, slot, m) || raftblk_serve_answer(rep, slot, m) ||
+	       raftblk_grow_poll(rep, slot, m) || raftblk_boundary_answer(rep, slot, m) ||
 	       raftblk_listing_poll(rep, slot, m) || raftblk_mended_poll(rep, slot, m) ||
 	       raftblk_health_poll(rep, slot, m);
 }

@@ -280,6 +280,28 @@ static inline bool raftblk_disk_is_slow(const struct raftblk_replica *rep)
 	return rep->now < rep->slow.until && rep->raft.role != RAFT_LEADER;
 }
 
+/* A witness has a log, but no data area.  So applying an entry writes nothing. */
+static inline bool raftblk_replica_is_witness(const struct raftblk_replica *rep)
+{
+	return !rep->super.data_sectors;
+}
+
+/* Is this member a pool's witness?  Its boundaries are routine, so users are not told of them. */
+static inline bool raftblk_replica_may_rest(const struct raftblk_replica *rep)
+{
+	return raftblk_replica_is_witness(rep) && rep->ini.borrows;
+}
+
+static inline bool raftblk_replica_catches_up(const struct raftblk_replica *rep)
+{
+	return rep->raft.incomplete && !raftblk_replica_may_rest(rep);
+}
+
+static inline bool raftblk_replica_is_behind(const struct raftblk_replica *rep)
+{
+	return rep->raft.follow.behind && !raftblk_replica_may_rest(rep);
+}
+
 /* On a thin volume: how far is @sector of the lower device from the start of its chunk? */
 static inline u32 raftblk_into_chunk(const struct raftblk_replica *rep, u64 sector)
 {
@@ -587,5 +609,7 @@ u64 raftblk_replica_first_lost(const struct raftblk_replica *rep);
 
 /* Return what is known of member @id, or NULL. */
 const struct raftblk_member_health *raftblk_health_find(const struct raftblk_replica *rep, u32 id);
+
+struct raftblk_alone raftblk_replica_alone(const struct raftblk_replica *rep);
 
 #endif /* RAFTBLK_REPLICA_H */

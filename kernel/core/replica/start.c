@@ -73,6 +73,8 @@ int raftblk_replica_init(struct raftblk_replica *rep, const struct raftblk_super
 	params->random(rep->log.hash_key, sizeof(rep->log.hash_key));
 	raft_init(&rep->raft, super->node_id, &params->raft, &rep->log, vote,
 		  &ckpt->applied.config);
+	if (raftblk_ini_in_pool(&rep->ini))
+		raft_set_pool(&rep->raft, rep->health.clock);
 	raftblk_lost_init(rep);
 	memset(out, 0, sizeof(*out));
 	err = raftblk_once_init(rep);

@@ -54,7 +54,7 @@ void raftblk_tell_changes(struct raftblk_replica *rep)
 	rep->told.olders = r->recall.olders;
 	if (!r->removed && raft_has_left(r, r->id))
 		raftblk_replica_removed(rep, rep->now);
-	if (r->follow.behind && !rep->told.behind)
+	if (raftblk_replica_is_behind(rep) && !rep->told.behind)
 		raftblk_replica_event(rep, RAFTBLK_EVENT_BEHIND, 0, 0);
 	rep->told.behind = r->follow.behind;
 	waits = raft_waits_for_data(r, rep->now);

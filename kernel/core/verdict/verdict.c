@@ -182,6 +182,9 @@ static enum raftblk_cause cause_of_data(const struct raftblk_facts *f)
 	u32 data = raftblk_facts_all(f) & ~raftblk_facts_flagged(f, RAFTBLK_MEMBER_WITNESS);
 	u32 answering = raftblk_facts_answering(f), copies = data & raftblk_facts_complete(f);
 
+	/* Nobody else may lead while the member that has committed alone is away. */
+	if (!f->quorum && raftblk_facts_flagged(f, RAFTBLK_MEMBER_ALONE) & ~answering)
+		return RAFTBLK_CAUSE_DATA_MISSING;
 	if (!f->waits_for_data && (copies || !is_majority(f, answering)))
 		return RAFTBLK_CAUSE_NONE;
 	return data & ~raftblk_facts_troubled(f, RAFTBLK_TROUBLE_CATCHUP_STALLED) ?
@@ -212,8 +215,9 @@ static enum raftblk_cause cause_without_leader(const struct raftblk_facts *f)
 		return RAFTBLK_CAUSE_NO_MAJORITY;
 	if (f->electing_ms < (u64)RAFTBLK_ELECTING_TIMES * f->election_ms)
 		return RAFTBLK_CAUSE_ELECTING;
-	/* A single member has nobody to wait for. */
-	if (f->nr == 1 && raftblk_facts_troubled(f, RAFTBLK_TROUBLE_LOST_LOG))
+	/* A single member has nobody to wait for, and neither has one that was alone. */
+	if ((f->nr == 1 ? 1 : raftblk_facts_flagged(f, RAFTBLK_MEMBER_ALONE)) &
+	    raftblk_facts_troubled(f, RAFTBLK_TROUBLE_LOST_LOG))
 		return RAFTBLK_CAUSE_NOBODY_CAN_LEAD;
 	if (f->electing_ms < (u64)RAFTBLK_DEAD_END_TIMES * f->election_ms ||
 	    is_majority(f, answering & ~raftblk_facts_troubled(f, RAFTBLK_TROUBLE_LOST_LOG)) ||
@@ -229,6 +233,8 @@ static enum raftblk_cause cause_of_risk(const struct raftblk_facts *f)
 
 	if (f->no_service)
 		return RAFTBLK_CAUSE_NO_SERVICE;
+	if (raftblk_facts_flagged(f, RAFTBLK_MEMBER_ALONE))
+		return RAFTBLK_CAUSE_ALONE;
 	if (raftblk_facts_answering(f) != all)
 		return RAFTBLK_CAUSE_AWAY;
 	if (raftblk_facts_troubled(f, STALLS))
@@ -260,11 +266,12 @@ enum raftblk_grade raftblk_cause_grade(enum raftblk_cause cause)
 void raftblk_judge(const struct raftblk_facts *f, struct raftblk_verdict *v)
 {
 	bool led = f->quorum || (f->far_leader && is_majority(f, raftblk_facts_answering(f)));
+	bool alone = raftblk_facts_flagged(f, RAFTBLK_MEMBER_ALONE);
 
 	v->cause = min(min(cause_here(f), cause_of_data(f)), cause_of_risk(f));
 	v->cause = min(v->cause, led ? cause_with_leader(f) : cause_without_leader(f));
 	v->grade = raftblk_cause_grade(v->cause);
 	v->sound = connected(f, raftblk_facts_fit(f) & ~unknown(f));
-	v->spare = v->grade > RAFTBLK_GRADE_DEGRADED || !f->quorum ? 0 :
+	v->spare = v->grade > RAFTBLK_GRADE_DEGRADED || !f->quorum || alone ? 0 :
 		   max(raftblk_facts_spare(f, v->sound, 0), 0);
 }

@@ -84,6 +84,7 @@ enum raftblk_grade {
 	X(NO_LEADER,		"no-leader",		STOPPED) \
 	X(ELECTING,		"electing",		ELECTING) \
 	X(NO_SERVICE,		"no-service",		DEGRADED) \
+	X(ALONE,		"alone",		DEGRADED) \
 	X(AWAY,			"away",			DEGRADED) \
 	X(FEW_COPIES,		"few-copies",		DEGRADED) \
 	X(STALLED,		"stalled",		DEGRADED) \

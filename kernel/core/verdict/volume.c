@@ -101,6 +101,8 @@ bool raftblk_verdict_needs_self(const struct raftblk_facts *f,
 
 	if (v->shards && writer && self & survival(f, v, fit).needed)
 		return true;
+	if ((writer || lock) && self & raftblk_facts_flagged(f, RAFTBLK_MEMBER_ALONE))
+		return true;
 	/* Locks need only the root. */
 	return (lock || (!v->shards && writer)) && !raftblk_facts_spare(f, fit, 0) &&
 	       self & fit & raftblk_facts_flagged(f, RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW);

@@ -131,6 +131,7 @@ static void put_leader(struct answer *ans, struct raftblk_copy *copy)
 	}
 	leader = config->member[slot];
 	leader.addr = *raftblk_ini_address(copy->grp.ini, &leader);
+	leader.flags &= ~RAFTBLK_MEMBER_ALONE;	/* a client of release 0.4 would refuse it */
 	raftblk_member_encode(&leader, (void *)(ans->body + at));
 }
 

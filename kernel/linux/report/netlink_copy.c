@@ -33,10 +33,12 @@ static int put_progress(struct sk_buff *skb, struct raftblk_replica *rep, u32 sl
 	const struct raft_peer *p = &rep->raft.peer[slot];
 	bool self = rep->raft.config.member[slot].id == rep->raft.id;
 	u64 match = min(p->match, rep->log.last);
+	bool routine = raft_may_rest(&rep->raft, slot);
+	u32 progress = routine && p->progress == RAFT_BEHIND ? RAFT_PROBE : p->progress;
 	u64 bytes;
 
-	if (!self && (nla_put_u32(skb, RAFTBLK_A_MEMBER_PROGRESS, p->progress) ||
-		      nla_put_u8(skb, RAFTBLK_A_MEMBER_INCOMPLETE, p->incomplete)))
+	if (!self && (nla_put_u32(skb, RAFTBLK_A_MEMBER_PROGRESS, progress) ||
+		      nla_put_u8(skb, RAFTBLK_A_MEMBER_INCOMPLETE, p->incomplete && !routine)))
 		return -EMSGSIZE;
 	if (self)
 		match = rep->log.durable;
@@ -264,12 +266,15 @@ static int put_member(struct sk_buff *skb, struct raftblk_copy *copy, u32 slot,
 	struct nlattr *nest = nla_nest_start(skb, RAFTBLK_A_VOLUME_MEMBER);
 	u64 heard_at = rep->raft.peer[slot].recall.spoke_at, now = raftblk_now();
 	bool leads = rep->raft.role == RAFT_LEADER, self = id == rep->raft.id;
+	struct raftblk_alone alone = raftblk_replica_alone(rep);
 
 	if (!nest || raftblk_put_member(skb, &copy->grp, m, public_key(rep, id)) ||
 	    put_offer(skb, rep, id) || put_rights(skb, rep, id) ||
 	    (leads && put_progress(skb, rep, slot)) ||
 	    (h && !leads && put_told(skb, h, self)) ||
 	    (h && !self && put_health(skb, h)) ||
+	    (h && h->rests && nla_put_u8(skb, RAFTBLK_A_MEMBER_RESTS, 1)) ||
+	    (alone.id == id && put_u64(skb, RAFTBLK_A_MEMBER_ALONE_SINCE, alone.since)) ||
 	    put_troubles(skb, &rep->raft.config, &facts->member[slot]) ||
 	    (!self && heard_at && heard_at <= now &&
 	     put_u64(skb, RAFTBLK_A_MEMBER_HEARD, div_u64(now - heard_at, RAFTBLK_NSEC_PER_MSEC))))
@@ -308,7 +313,7 @@ static int put_consensus(struct sk_buff *skb, const struct raftblk_replica *rep,
 	       put_u64(skb, RAFTBLK_A_VOLUME_PROOF, r->proof.index) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_RECALLING, !r->recall.sure) ?:
 	       nla_put_u32(skb, RAFTBLK_A_VOLUME_SET_BACK, r->recall.olders) ?:
-	       nla_put_u8(skb, RAFTBLK_A_VOLUME_BEHIND, r->follow.behind) ?:
+	       nla_put_u8(skb, RAFTBLK_A_VOLUME_BEHIND, raftblk_replica_is_behind(rep)) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_WAITS_FOR_DATA, facts->waits_for_data) ?:
 	       nla_put_u8(skb, RAFTBLK_A_VOLUME_DISKLESS, raftblk_move_is_due(&rep->ini) ||
 			  (rep->diskless && !rep->ini.removed)) ?:

@@ -254,10 +254,19 @@ static void root_tell(struct raftblk_group *grp, const struct raftblk_event *ev)
 	raftblk_netlink_event(grp, ev);
 }
 
+/* A pool's witness gets a boundary after each open, for example. */
+static bool is_routine(struct raftblk_group *grp, const struct raftblk_event *ev)
+{
+	return (ev->type == RAFTBLK_EVENT_CATCHUP_BEGIN || ev->type == RAFTBLK_EVENT_CATCHUP_END) &&
+	       raftblk_replica_may_rest(&raftblk_copy_of(grp)->replica);
+}
+
 void raftblk_publish_event(struct raftblk_group *grp, const struct raftblk_event *ev)
 {
 	/* Publish first, so that whoever reacts to the event sees the new state. */
 	raftblk_publish_state(grp);
+	if (is_routine(grp, ev))
+		return;
 	if (ev->type == RAFTBLK_EVENT_MAJORITY_LOST)
 		grp_err(grp, "no majority answers, or no leader does, so I/O may wait here; 'raftblk status %s' shows which members are away\n",
 			grp->super.name);

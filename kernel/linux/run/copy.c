@@ -124,8 +124,8 @@ static void copy_state(struct raftblk_group *grp, struct raftblk_state *s)
 	s->term = rep->raft.term;
 	s->leader = rep->raft.leader;
 	s->proving = rep->raft.proof.index;
-	s->behind = rep->raft.follow.behind;
-	s->incomplete = rep->raft.incomplete;
+	s->behind = raftblk_replica_is_behind(rep);
+	s->incomplete = raftblk_replica_catches_up(rep);
 	s->superseded = rep->raft.recall.superseded;
 	s->banned |= raftblk_ban_is_committed(rep, rep->raft.id);
 	s->fault = rep->fault;

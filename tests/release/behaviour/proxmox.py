@@ -53,6 +53,8 @@ class Proxmox(FakeState):
         else:
             if not succeeds:
                 raise Broken(f'it has returned {result}')
-        commands = DEFAULT.sub('', '; '.join(self.state['done'][before:]))
+        commands = '; '.join(self.state['done'][before:])
+        if 'raftblk-copies' not in self.storage.config:
+            commands = DEFAULT.sub('', commands)
         return {'result': json.loads(json.dumps(result).replace(str(self.home), '/dev/raftblk')),
                 'commands': SCAFFOLD.sub('clone.*', commands)}

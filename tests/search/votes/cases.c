@@ -16,6 +16,8 @@
 #define CATCH_UP	(HAS(WRAP) | HAS(BOUNDARY) | HAS(INCOMPLETE) | HAS(CHUNKS) | HAS(COMPLETE))
 #define CHANGE		(HAS(JOINT) | HAS(CHANGED))
 #define LEAVES		(HAS(REMOVE) | HAS(DEMOTE))
+#define ALONE		(HAS(GO_ALONE) | HAS(COMMITTED_ALONE))
+#define SKIPS		(HAS(BOUNDARY) | HAS(INCOMPLETE) | HAS(COMPLETE))
 #define PREVOTE		(VOTES | HAS(TIME_OUT) | HAS(STEP_DOWN) | HAS(TRANSFER) | HAS(TOOK_OVER))
 
 #define ALL_PAXOS	.paxos = ~0U
@@ -56,6 +58,19 @@ const struct search_case cases[] = {
 	SMALL("witness", "2 voters with Paxos and a witness, 2 terms, 1 write, catch-ups",
 	      RIVALS | CATCH_UP | HAS(WITNESS_LEADS) | HAS(ADOPTED),
 	      "vvw", .terms = 2, .entries = 2, .wraps = true, ALL_PAXOS),
+	SMALL("rests", "2 copies and a witness that rests, 2 terms, 2 writes",
+	      RIVALS | SKIPS | HAS(WITNESS_LEADS),
+	      "vvw", .terms = 2, .entries = 3, .pool = true, .skips = true),
+	SMALL("alone", "2 copies with Paxos and a witness, 2 terms, 1 write, going alone",
+	      RIVALS | ALONE | HAS(END_ALONE) | HAS(ADOPTED),
+	      "vvw", .terms = 2, .entries = 3, .pool = true, .alone = 3, ALL_PAXOS),
+	SMALL("alone-crash", "2 copies and a witness, 1 term, 1 write, going alone, crashes",
+	      ALONE | HAS(END_ALONE) | HAS(STORE_LOG) | HAS(CRASH),
+	      "vvw", .terms = 1, .entries = 3, .pool = true, .alone = 4, .slow_disks = true,
+	      .crashes = true),
+	SMALL("old-image", "2 copies and a witness, 2 terms, going alone, an old image",
+	      ALONE | HAS(RESTORE) | HAS(RIVAL_COMMITS),
+	      "vvw", .terms = 2, .entries = 3, .pool = true, .alone = 2, .old_image = true),
 	SMALL("replace", "3 voters, of which a learner replaces one, 2 terms", STANDS | CHANGE,
 	      "vvv2", .terms = 2),
 	SMALL("promote", "2 voters with Paxos and a learner that gets a vote, 3 terms",
@@ -87,6 +102,12 @@ const struct search_case cases[] = {
 	      "2 voters and a witness, 2 terms, 1 write, catch-ups, crashes, a damaged record",
 	      RIVALS | CATCH_UP | LOSS | HAS(WITNESS_LEADS) | HAS(CRASH),
 	      "vvw", .terms = 2, .entries = 2, .wraps = true, .crashes = true, .damage = true),
+	LARGE("alone-slow", "2 copies and a witness, 2 terms, going alone, slow disks, crashes",
+	      HAS(GO_ALONE) | HAS(END_ALONE) | SLOW | HAS(CRASH),
+	      "vvw", .terms = 2, .pool = true, .alone = 3, .slow_disks = true, .crashes = true),
+	LARGE("alone-rests", "2 copies and a witness that rests, 2 terms, 1 write, going alone",
+	      RIVALS | ALONE | SKIPS | HAS(END_ALONE),
+	      "vvw", .terms = 2, .entries = 3, .pool = true, .skips = true, .alone = 4),
 	LARGE("replace-damage",
 	      "3 voters, of which a learner replaces one, 2 terms, a damaged record",
 	      STANDS | CHANGE | LOSS,

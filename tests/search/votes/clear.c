@@ -14,6 +14,7 @@ static void entry_clear(struct raftblk_entry *e)
 
 	memset(e, 0, sizeof(*e));
 	e->term = was.term;
+	e->at_ms = was.term && bounds->old_image ? NOW / RAFTBLK_NSEC_PER_MSEC : 0;
 	e->op = was.op;
 	e->sector = was.sector;
 	e->nsect = was.nsect;
@@ -59,9 +60,12 @@ static void peer_clear_times(struct raft_peer *p)
 	p->asked_at = 0;
 	p->took_part_at = 0;
 	p->heard_at = NOW;
-	p->lease_at = NOW;
+	p->lease_at = bounds->old_image && p->lease_at != NOW ? 1 : NOW;
+	p->stored = 0;
+	p->stored_at = 0;
 	p->inflight_bytes = 0;
-	memset(&p->heartbeat, 0, sizeof(p->heartbeat));
+	p->heartbeat.round = 0;
+	p->heartbeat.sent_at = NOW;
 	memset(&p->recall, 0, sizeof(p->recall));
 	p->recall.told = true;
 	p->owe.vote_req = false;
@@ -93,6 +97,21 @@ static void peer_clear_unread(const struct raft *r, struct raft_peer *p)
 	p->counted = 0;
 	p->gap = 0;
 	p->incomplete = false;
+	p->lease_at = bounds->old_image ? 1 : NOW;
+}
+
+/* The witness is awake, and may always get the newest boundary. */
+static void witness_clear(struct raft *r)
+{
+	bool names = r->role == RAFT_LEADER && !raft_is_witness(r);
+
+	r->witness.awake = true;
+	r->witness.refresh_at = RAFT_NEVER;
+	raft_set_pool(r, 0);
+	if (names && bounds->skips)
+		raft_set_boundary(r, r->commit, r->commit);
+	if (names)
+		raft_lease_renew(r);
 }
 
 static void raft_clear(struct raft *r)
@@ -110,6 +129,7 @@ static void raft_clear(struct raft *r)
 	r->recall = (struct raft_recall){ .life = 1, .sure = true };
 	r->stuck = (struct raft_stuck){ .moved_at = NOW };
 	raft_patience_reset(r);
+	memset(&r->witness, 0, sizeof(r->witness));
 	r->follow.work_left = ~0ULL;
 	r->config_gen = 0;
 	r->poll_turn = 0;
@@ -125,6 +145,8 @@ static void raft_clear(struct raft *r)
 		peer_clear_unread(r, &r->peer[i]);
 	}
 	memset(&r->peer[i], 0, (MEMBERS_MAX + 1 - i) * sizeof(r->peer[0]));
+	if (bounds->pool)
+		witness_clear(r);
 }
 
 void member_clear(void)

@@ -181,6 +181,8 @@ static void start(u32 id)
 	memset(&member.begun, 0, sizeof(member.begun));
 	member.fetched = false;
 	raft_init(raft, id, &params, mem, &disk->vote, &disk->config);
+	if (bounds->pool)
+		raft_set_pool(raft, 0);
 	recover_log();
 	raft_start(raft, disk->proof, NOW, 1);
 	raft_term_from_log(raft, NOW);
@@ -242,8 +244,10 @@ static bool send_boundary(u32 to, u64 index, struct message *out)
 	const struct raftblk_config *config = member_config_at(index);
 	struct raft_peer *p = raft_peer(raft, to);
 
-	if (raft->role != RAFT_LEADER || raft_is_witness(raft) || !p || !p->gap ||
-	    index < disk->applied || index > applied())
+	if (raft->role != RAFT_LEADER || raft_is_witness(raft) || !p || index < disk->applied)
+		return false;
+	if (raft_may_rest(raft, p - raft->peer) ? index != raft->commit || p->progress != RAFT_BEHIND :
+						  !p->gap || index > applied())
 		return false;
 	raft_boundary_named(raft, p - raft->peer, index);
 	message_begin(out, RAFTBLK_MSG_CATCHUP_RESP, to, index);
@@ -381,6 +385,13 @@ static bool propose_change(void (*change)(struct raftblk_config *c, u32 id), u32
 	return !raft_propose_config(raft, NOW, &config, &index);
 }
 
+static bool propose_alone(bool alone)
+{
+	return mem->last < bounds->alone && !raft_is_witness(raft) &&
+	       alone == !raftblk_config_alone_id(&raft->config) &&
+	       !raft_propose_alone(raft, NOW, alone);
+}
+
 static void step_down(void)
 {
 	u32 i;
@@ -419,6 +430,15 @@ static bool run(struct event event, const struct message *in, struct message *ou
 		return propose_change(raftblk_config_remove, event.arg);
 	case DEMOTE:
 		return propose_change(raftblk_config_demote, event.arg);
+	case GO_ALONE:
+	case END_ALONE:
+		return propose_alone(event.kind == GO_ALONE);
+	case LEASE_ENDS:
+		raft_peer(raft, event.peer)->lease_at = 0;
+		return true;
+	case RESTORE:
+		member_begin(raft->id);
+		return raft_is_witness(raft);
 	case STORE_VOTE:
 		return store_vote();
 	case STORE_LOG:

@@ -66,6 +66,8 @@ static u32 member_save(void)
 		.contradicted = r->contradicted, .stale_config = config_is_stale(r),
 		.incomplete = r->incomplete, .has_lost = r->proof.index,
 		.may_stand = raft_may_campaign(r),
+		.alone = raftblk_config_alone_id(member_config_at(r->commit)),
+		.skips_to = bounds->skips && raft_is_witness(r) ? r->boundary.index : 0,
 	};
 	for (i = f->first - 1; i <= f->last; i++)
 		f->term_at[i] = raftblk_log_term(r->log, i);
@@ -95,6 +97,9 @@ static void note_results(const struct facts *was, const struct message *out)
 		search_saw(TOOK_OVER);
 	if (r->role == RAFT_LEADER && r->commit > was->commit && r->commit > 1)
 		search_saw(COMMITTED);
+	if (r->role == RAFT_LEADER && r->commit > was->commit && was->alone &&
+	    r->commit > max(r->peer[r->id % 3].counted, r->peer[(r->id + 1) % 3].counted))
+		search_saw(COMMITTED_ALONE);
 	if (kept >= r->log->first && raftblk_log_term(r->log, kept) != was->term_at[kept])
 		search_saw(CUT);
 	if (out->m.type == RAFTBLK_MSG_VOTE_RESP && out->m.status)
@@ -164,7 +169,7 @@ static void offer_to_peer(u32 number, const struct facts *f, u32 peer)
 	offer(number, OWED, peer, 0);
 	if (bounds->prevote && f->role == RAFT_LEADER)
 		offer(number, TRANSFER, peer, 0);
-	if (!bounds->wraps)
+	if (!bounds->wraps && !bounds->skips)
 		return;
 	offer(number, CHUNKS, peer, 0);
 	for (i = f->first - 1; f->role == RAFT_LEADER && i <= f->commit; i++)
@@ -181,10 +186,12 @@ static void offer_on_disk(u32 number, const struct facts *f)
 		offer(number, CRASH, 0, 0);
 	for (i = f->first; bounds->damage && !f->has_lost && i <= f->last; i++)
 		offer(number, DAMAGE, 0, i);
-	if (bounds->wraps) {
+	if (bounds->old_image)
+		offer(number, RESTORE, 0, 0);
+	if (bounds->wraps)
 		offer(number, WRAP, 0, 0);
+	if (bounds->wraps || bounds->skips)
 		offer(number, COMPLETE, 0, 0);
-	}
 }
 
 static void offer_all(u32 number)
@@ -203,6 +210,8 @@ static void offer_all(u32 number)
 	if (bounds->prevote && leads)
 		offer(number, STEP_DOWN, 0, 0);
 	offer(number, WRITE, 0, 0);
+	for (i = GO_ALONE; bounds->alone && leads && i <= END_ALONE; i++)
+		offer(number, i, 0, 0);
 	offer_on_disk(number, &f);
 	for (i = 1; i <= nr_members; i++) {
 		if (bounds->removes && leads) {

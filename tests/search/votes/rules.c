@@ -6,9 +6,17 @@
  * 2. No two members commit different entries at one index.  Each goes by the newest configuration
  *    in its log.
  * 3. A leader has all entries that were committed in its term or before.
- * 4. A majority of complete members has the committed entries on disk, or knows of their loss.
+ * 4. A majority of complete members has the committed entries on disk, or knows of their loss.  A
+ *    member that is alone is enough.
  * 5. No member could win the next election without all committed entries.
- * 6. A majority can elect a leader, if one of its members may stand and has those entries.
+ * 6. A majority can elect a leader, if one of its members may stand and has those entries.  It
+ *    needs the member that is alone by its newest log.
+ * 7. A pool's witness skips only entries that both copies have, or that were committed alone.
+ *
+ * An old image of the witness can break all of these.  Then only this must hold:
+ *
+ * 8. When the other copy has committed, the member that was alone no longer commits in that term or
+ *    an earlier one.
  *
  * For rules 5 and 6, a trial runs one more election for each candidate and each set of voters.  So
  * the search finds a fault one term before it does harm.  Each trial runs again after a power cut
@@ -67,6 +75,8 @@ static const char *note_member(struct state *s, u32 id)
 			return fault("%u commits entry %u, which it lacks", id, h->commit);
 		h->term_at[h->commit] = f->term_at[h->commit];
 		h->term = f->term;
+		h->alone_until = h->alone ? h->commit : h->alone_until;
+		h->alone = f->alone;
 	}
 	return NULL;
 }
@@ -80,6 +90,39 @@ static const char *check_leader(const struct state *s, u32 id)
 		return NULL;
 	lacking = first_lacking(f, &s->history);
 	return lacking ? fault("%u leads without the committed entry %u", id, lacking) : NULL;
+}
+
+/* ---- rules 7 and 8 ---- */
+
+static const char *check_skip(const struct state *s, u32 id)
+{
+	u32 index = facts_of(s->member[id - 1])->skips_to, i, lacking;
+
+	for (i = 1; s->history.alone_until < index && i <= nr_members; i++) {
+		lacking = first_lacking(facts_of(s->member[i - 1]), &s->history);
+		if (i != id && lacking && lacking <= index)
+			return fault("%u skips entry %u, which %u lacks", id, lacking, i);
+	}
+	return NULL;
+}
+
+static const char *check_one_writer(const struct state *before, struct state *after)
+{
+	u32 i;
+
+	for (i = 0; i < nr_members; i++) {
+		const struct facts *f = facts_of(after->member[i]);
+
+		if (f->role != RAFT_LEADER || f->commit <= facts_of(before->member[i])->commit)
+			continue;
+		if (i + 1 != after->history.alone) {
+			search_saw(RIVAL_COMMITS);
+			after->rival_term = f->term;
+		} else if (f->term <= after->rival_term) {
+			return fault("%u commits, although the other copy has committed", i + 1);
+		}
+	}
+	return NULL;
 }
 
 /* ---- rules 4 to 6.  In a set of members, bit i stands for member i + 1. ---- */
@@ -141,7 +184,8 @@ static const char *check_copies(const struct trial *t)
 		return NULL;
 	member_load(t->member[max(newest, 1U) - 1]);
 	config = member_config_at(t->history.commit);
-	if (raftblk_config_quorum_new(config, slots_of(config, holders)))
+	if (raftblk_config_quorum_new(config, slots_of(config, holders)) ||
+	    (t->history.alone && holders >> (t->history.alone - 1) & 1))
 		return NULL;
 	return fault("no majority of complete members has the committed entry %u on disk",
 		     t->history.commit);
@@ -191,8 +235,9 @@ static const struct facts *elect(const struct trial *t, u32 candidate, u32 set)
  */
 static bool must_elect(const struct trial *t, u32 set)
 {
+	struct raftblk_point newest = { };
 	bool has_candidate = false;
-	u32 id, lost = losers(t) & set;
+	u32 id, alone = 0, lost = losers(t) & set;
 
 	if (lost && set != everybody())
 		return false;
@@ -201,12 +246,16 @@ static bool must_elect(const struct trial *t, u32 set)
 		const struct raftblk_config *config = &member.raft.config;
 
 		member_load(t->member[id - 1]);
+		if (raftblk_reaches(raftblk_log_point(&member.log, member.log.last), newest)) {
+			newest = raftblk_log_point(&member.log, member.log.last);
+			alone = raftblk_config_alone_id(config);
+		}
 		if (!raftblk_config_quorum(config, slots_of(config, set)) ||
 		    !raftblk_config_needs(config, slots_of(config, set & ~lost)))
 			return false;
 		has_candidate |= f->may_stand && !first_lacking(f, &t->history);
 	}
-	return has_candidate;
+	return has_candidate && (!alone || set >> (alone - 1) & 1);
 }
 
 static const char *set_name(u32 set)
@@ -282,12 +331,16 @@ const char *rules_check(const struct state *before, struct state *after)
 	bool new_trial = false;
 	u32 i;
 
+	if (after->used & USED_IMAGE)
+		return check_one_writer(before, after);
 	for (i = 0; i < nr_members && !broken; i++) {
 		u32 was = before->member[i], is = after->member[i];
 
 		if (was == is)
 			continue;
 		broken = note_member(after, i + 1);
+		if (!broken && facts_of(is)->skips_to != facts_of(was)->skips_to)
+			broken = check_skip(after, i + 1);
 		new_trial |= on_trial(was, false) != on_trial(is, false) ||
 			     on_trial(was, true) != on_trial(is, true);
 	}

@@ -8,9 +8,10 @@
  * message and delivers it; the answer comes back at once, or is lost.  In some cases, one message
  * at a time may be late instead, and may never arrive.
  *
- * The search leaves out reads, leases and quiet groups, because these rest on times.  It also
- * leaves out disks that hang or are set back, logs that are full, and members that nobody knows
- * yet.  The recovery of the log and the transfer of chunks are models (member.c).
+ * The search leaves out reads and quiet groups, because these rest on times.  Only one case has
+ * leases, and a disk that is set back.  It also leaves out disks that hang, logs that are full, and
+ * members that nobody knows yet.  The recovery of the log and the transfer of chunks are models
+ * (member.c).
  */
 #include "votes.h"
 
@@ -34,6 +35,15 @@ static void reach(union step step, enum fate fate, struct state s)
 	search_reach(step.number, &s, rules_check(from, &s));
 }
 
+/* Member @id votes, stands or starts only when the leases have ended that it has granted. */
+static void end_leases(struct state *s, u32 id)
+{
+	u32 i;
+
+	for (i = 0; bounds->old_image && i < nr_members; i++)
+		s->member[i] = move_by(s->member[i], (struct event){ LEASE_ENDS, id }).member;
+}
+
 /* Return the number of the answer, or IMPOSSIBLE if the receiver does not take the message. */
 static u32 deliver(struct state *s, u32 message)
 {
@@ -43,6 +53,8 @@ static u32 deliver(struct state *s, u32 message)
 	if (move.member == IMPOSSIBLE)
 		return IMPOSSIBLE;
 	*to = move.member;
+	if (message_of(message)->type == RAFTBLK_MSG_VOTE_REQ)
+		end_leases(s, message_of(message)->to);
 	return move.message;
 }
 
@@ -74,13 +86,18 @@ static void reach_by_move(u32 id, const struct move *move)
 		.kind = move->event.kind, .id = id, .peer = move->event.peer,
 		.arg = move->event.arg,
 	};
-	u8 uses = (step.kind == DAMAGE) | (step.kind == REMOVE || step.kind == DEMOTE) << 1;
+	static const u8 uses[NR_KINDS] = {
+		[DAMAGE] = USED_DAMAGE, [REMOVE] = USED_REMOVAL, [DEMOTE] = USED_REMOVAL,
+		[RESTORE] = USED_IMAGE,
+	};
 	struct state s = *from;
 
-	if (s.used & uses)
+	if (s.used & uses[step.kind] || (step.kind == RESTORE && !s.history.alone))
 		return;
-	s.used |= uses;
+	s.used |= uses[step.kind];
 	s.member[id - 1] = move->member;
+	if (step.kind == STAND || step.kind == RESTORE)
+		end_leases(&s, id);
 	if (!move->message) {
 		reach(step, ANSWERED, s);
 		return;

@@ -30,6 +30,11 @@
  * @prevote: a member stands after a pre-vote or a transfer, and a leader may step down.  Else each
  *	member may stand at any time, as if a leader had asked it to
  * @batches: an append has all entries that are left, and not only one write
+ * @pool: it is a pool's volume.  A witness that rests is one to which nothing is sent
+ * @skips: its witness gets a boundary in place of committed entries
+ * @alone: its leader may begin or cease to commit alone, while its log is shorter than this
+ * @old_image: once, while the leader is alone, the witness starts from its oldest disk, and nobody
+ *	tells it.  This case has leases: a member's answers stop counting before it votes or stands
  * @removes: once, a leader begins to remove a voter, or to take its vote away
  */
 struct bounds {
@@ -46,6 +51,10 @@ struct bounds {
 	bool probes;
 	bool prevote;
 	bool batches;
+	bool pool;
+	bool skips;
+	u32 alone;
+	bool old_image;
 	bool removes;
 };
 
@@ -54,15 +63,17 @@ extern u32 nr_members;
 
 /* What must happen in a search.  The kinds of event come first; the rest are results. */
 enum kind {
-	STAND, TIME_OUT, STEP_DOWN, TRANSFER, WRITE, REMOVE, DEMOTE,
-	STORE_VOTE, STORE_LOG, STORE_BOUNDARY, CRASH, DAMAGE, WRAP, COMPLETE,
+	STAND, TIME_OUT, STEP_DOWN, TRANSFER, WRITE, REMOVE, DEMOTE, GO_ALONE, END_ALONE,
+	STORE_VOTE, STORE_LOG, STORE_BOUNDARY, CRASH, DAMAGE, RESTORE, WRAP, COMPLETE,
 	/* The member sends a message. */
 	ASK, HEARTBEAT, ENTRIES, OWED, BOUNDARY, CHUNKS,
 	RECEIVE, LATE,
 	/* For trials: the member ends its writes, and hears of a term above all others. */
 	NEW_TERM,
+	/* The leader's lease no longer rests on the peer. */
+	LEASE_ENDS,
 	ELECTED, COMMITTED, CUT, REFUSED, ADOPTED, INCOMPLETE, PROVEN, JOINT, CHANGED,
-	WITNESS_LEADS, TOOK_OVER, NR_KINDS
+	WITNESS_LEADS, TOOK_OVER, COMMITTED_ALONE, RIVAL_COMMITS, NR_KINDS
 };
 
 /* @peer: the other member, if any.  @arg: an index; for RECEIVE, the number of the message. */
@@ -132,12 +143,14 @@ void message_clear(struct message *message);
 /**
  * struct facts - what the rules need to know of a member, so that they need not unpack it
  * @stale_config: the configuration in force is not the newest one of its log
+ * @alone: the member that commits alone, by the configuration at @commit; or 0
+ * @skips_to: it is a pool's witness, and is about to begin its log after this entry; or 0
  * @term_at: terms of the entries from @first - 1 to @last
  * @trial: 1 + its number after NEW_TERM, without and with a crash before; 0: not known yet
  * @first_move, @nr_moves: see moves_of(); @has_moves: they are known
  */
 struct facts {
-	u8 role, term, commit, first, last;
+	u8 role, term, commit, first, last, alone, skips_to;
 	bool contradicted, stale_config, incomplete, has_lost, may_stand, has_moves;
 	u8 term_at[ENTRIES_MAX + 1];
 	u8 nr_moves;
@@ -168,10 +181,14 @@ u32 moves_of(u32 number, struct move *moves);
  * struct history - what the rules remember
  * @term_at: the terms of the committed entries, up to index @commit
  * @term: in which entry @commit was committed
+ * @alone: the member that may commit alone after entry @commit, or 0
+ * @alone_until: no entry after this one was committed alone
  */
 struct history {
 	u8 commit;
 	u8 term;
+	u8 alone;
+	u8 alone_until;
 	u8 term_at[ENTRIES_MAX + 1];
 };
 
@@ -180,7 +197,8 @@ struct history {
  * @member: number of member i + 1
  * @late: number of the message that is late
  * @leader_of: who has led term i + 1
- * @used: bit 0: a record was damaged; bit 1: a removal has begun
+ * @used: what may happen only once, and has happened
+ * @rival_term: with an old image: another member has committed in this term; or 0
  */
 struct state {
 	u32 member[MEMBERS_MAX];
@@ -188,7 +206,10 @@ struct state {
 	struct history history;
 	u8 leader_of[TERMS_MAX];
 	u8 used;
+	u8 rival_term;
 };
+
+enum { USED_DAMAGE = 1, USED_REMOVAL = 2, USED_IMAGE = 4 };
 
 /* rules.c: note in @after what has changed since @before.  Return the broken rule, or NULL. */
 const char *rules_check(const struct state *before, struct state *after);

@@ -12,11 +12,14 @@ const char * const kind_names[NR_KINDS] = {
 	[WRITE] = "takes a write",
 	[REMOVE] = "begins to remove",
 	[DEMOTE] = "begins to demote",
+	[GO_ALONE] = "begins to go alone",
+	[END_ALONE] = "ceases to be alone",
 	[STORE_VOTE] = "stores its vote",
 	[STORE_LOG] = "stores its log",
 	[STORE_BOUNDARY] = "stores its boundary",
 	[CRASH] = "crashes and starts",
 	[DAMAGE] = "starts with damage at entry",
+	[RESTORE] = "starts from an old image",
 	[WRAP] = "drops its applied entries",
 	[COMPLETE] = "is complete",
 	[ASK] = "asks for the vote of",
@@ -37,6 +40,8 @@ const char * const kind_names[NR_KINDS] = {
 	[CHANGED] = "the end of a change of members",
 	[WITNESS_LEADS] = "a witness leads",
 	[TOOK_OVER] = "a member stands because its leader has asked it to",
+	[COMMITTED_ALONE] = "a commit without a majority",
+	[RIVAL_COMMITS] = "an old image lets the other copy commit",
 };
 
 static const char * const fate_names[] = {
@@ -72,6 +77,8 @@ static void describe_member(u32 number)
 	for (i = r->log->first; i <= r->log->last; i++)
 		printf(i > r->log->durable ? " (%u%s)" : " %u%s", (u32)raftblk_log_term(r->log, i),
 		       raftblk_log_entry(r->log, i)->op == RAFTBLK_OP_CONFIG ? "c" : "");
+	if (raftblk_config_alone_id(&r->config))
+		printf(", %u is alone", raftblk_config_alone_id(&r->config));
 	if (r->incomplete)
 		printf(", incomplete");
 	if (r->proof.index)

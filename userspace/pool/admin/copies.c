@@ -127,10 +127,23 @@ static int change_volumes(struct pool *p, u32 copies, bool force, confirm_fn *co
 		    "changed; see above. Run this command again for them", p->name, left, nr);
 }
 
+/* No volume could be changed, and the new default would stop each 'create'. */
+static int check_servers(struct pool *p, u32 copies)
+{
+	int ret = store_read(p);
+
+	if (ret || copies <= pool_count_servers(p))
+		return ret;
+	return fail(REFUSED(NO_ROOM), "%s: nothing was changed, because %u copies need %u machines that are no "
+		    "witnesses, and the pool has %u; let more join first", p->name, copies, copies,
+		    pool_count_servers(p));
+}
+
 int pool_set_copies(struct pool *p, u32 copies, bool all, bool force, confirm_fn *confirm)
 {
-	int ret = store_change(p, enter_default, &copies);
+	int ret = all ? check_servers(p, copies) : EXIT_OK;
 
+	ret = ret ?: store_change(p, enter_default, &copies);
 	if (ret)
 		return ret;
 	tell_default(p, copies);

@@ -41,7 +41,7 @@ static u32 tell_lost_volumes(const struct pool *p, u32 machine)
 		enum loss loss = volume_loss_without(p->sight, v, machine);
 
 		if (loss == LOSS_ALL)
-			fprintf(stderr, "%s/%s has NO OTHER COPY that works.\n", p->name, v->name);
+			fprintf(stderr, "%s/%s has NO OTHER COPY that works and has all writes.\n", p->name, v->name);
 		else if (loss == LOSS_MAJORITY)
 			fprintf(stderr, "%s/%s has no majority without the old disk. Unless another copy comes "
 				"back, it needs 'raftblk rescue %s/%s'.\n", p->name, v->name, p->name, v->name);

@@ -118,8 +118,8 @@ static void look_at_group(struct sight_copy *copy, struct nl_volume *vol)
 	copy->size = vol->size;
 	copy->verifying = vol->verify.running;
 	copy->differs = volume_copies_differ(vol);
-	copy->verified = vol->verify.has.ended && !vol->verify.running && !vol->verify.status &&
-			 !vol->verify.in_part && !copy->differs;
+	copy->was_read = vol->verify.has.ended && !vol->verify.running && !vol->verify.status;
+	copy->verified = copy->was_read && !vol->verify.in_part && !copy->differs;
 	list_for_each(m, vol->members) {
 		if (!(m->flags & RAFTBLK_MEMBER_OLD) != !(m->flags & RAFTBLK_MEMBER_NEW))
 			copy->settled = false;

@@ -32,7 +32,7 @@ enum loss volume_loss_without(const struct sight *s, const struct pool_volume *v
 		    (p->own != OWN_WORKS && p->own != OWN_LEADERLESS))
 			continue;
 		running |= place_bit(v, p);
-		has_data |= !place_is_witness(v, p);
+		has_data |= !place_is_witness(v, p) && p->seen == SEEN_GOOD;
 	}
 	if (!has_data)
 		return LOSS_ALL;

@@ -56,7 +56,10 @@ bool place_may_begin_again(const struct place *p);
 /* Does the copy at @p vote, work and have all data? */
 bool place_is_good(const struct sight *s, const struct place *p);
 
-/* What would @v lack if the disk of @machine, and all copies that do not run now, were lost? */
+/*
+ * What would @v lack if the disk of @machine, and all copies that do not run now, were lost?  A
+ * copy that runs, but was not good at the leader's last look, may lack writes.
+ */
 enum loss { LOSS_NONE, LOSS_MAJORITY, LOSS_ALL };
 enum loss volume_loss_without(const struct sight *s, const struct pool_volume *v, u32 machine);
 bool snapshot_is_lost_without(const struct sight *s, const struct pool_snapshot *snap, u32 machine);

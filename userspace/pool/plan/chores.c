@@ -129,7 +129,8 @@ static bool all_answer(const struct sight_group *g)
 /*
  * No new copy takes the place of this member, so nobody has read the blocks of those that stay.  A
  * comparison repairs the blocks that a disk cannot read, or else makes them known as lost.  A copy
- * that does not work cannot take part, so it goes without one if two good ones stay.
+ * that does not work cannot take part, so it goes without one if two good ones stay.  If only this
+ * copy stays, it is enough to read this one.
  */
 static bool needs_verify(const struct list *l, const struct sight_copy *copy, u32 leaving)
 {
@@ -145,6 +146,8 @@ static bool needs_verify(const struct list *l, const struct sight_copy *copy, u3
 		seen = m->id == leaving ? m->seen : seen;
 	}
 	if (!seen_votes(seen) || (began && copy->verified))
+		return false;
+	if (seen == SEEN_BAD && good == 1 && began && copy->was_read)
 		return false;
 	return seen == SEEN_GOOD || good < 2 || (began && copy->verifying);
 }

@@ -193,7 +193,7 @@ static struct obstacle check_majority(const struct sight *s, const struct pool_v
 	volume_for_each_part(p, v) {
 		if (place_is_good(s, p))
 			good |= place_bit(v, p);
-		else if (seen_votes(p->seen))
+		else if (seen_votes(p->seen) && !(bad && place_is_witness(v, p)))
 			bad = p->machine;
 	}
 	return volume_is_majority(v, good, VOTERS_SEEN) ? OBSTACLE(NONE) : OBSTACLE(BAD_COPY, bad);

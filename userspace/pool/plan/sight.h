@@ -62,7 +62,8 @@ enum copy_state {
  * @leads: it leads, with a majority.  Only then do the fields below count
  * @settled: no change of @group is under way
  * @verifying: a comparison of the members runs
- * @verified: the last comparison has come to its end, with all members, and they agree
+ * @was_read: the last comparison has come to its end, so it has read this copy
+ * @verified: it has also read all other members, and they agree
  * @differs: the last comparison has found blocks that differ, and has not repaired them
  * @lacks_features: the pool was upgraded, but this volume was not
  */
@@ -83,6 +84,7 @@ struct sight_copy {
 	bool leads;
 	bool settled;
 	bool verifying;
+	bool was_read;
 	bool verified;
 	bool differs;
 	bool lacks_features;

@@ -5,6 +5,7 @@
 
 #include "../../cluster/ask.h"
 #include "../../lib/address.h"
+#include "../../lib/clock.h"
 #include "../../lib/confirm.h"
 #include "../../lib/error.h"
 #include "../../lib/text.h"
@@ -31,6 +32,7 @@ struct patient {
 	bool led;
 	struct raftblk_config members;
 	u32 answers;
+	bool witness_answers;
 };
 
 /* ---- the old volume ---- */
@@ -47,7 +49,7 @@ static bool may_have_copy(const struct patient *c, u32 machine)
 
 /* @expected: list it even if no copy answers */
 static void ask_at(struct patient *c, const struct raftblk_addr *addr, const char *host,
-		   bool expected)
+		   bool expected, bool witness)
 {
 	struct raftblk_super s = c->f->super;
 	const char *why;
@@ -56,10 +58,22 @@ static void ask_at(struct patient *c, const struct raftblk_addr *addr, const cha
 	memcpy(s.uuid, c->lv->uuid, sizeof(s.uuid));
 	up = ask_is_up(&s, addr, &why);
 	raftblk_secrets_forget(&s.secrets);
-	c->answers += up;
-	if (up || expected)
+	c->answers += up && !witness;
+	c->witness_answers |= up && witness;
+	if (!witness && (up || expected))
 		printf("Other copy:   on %s, %s\n", host, up ? "AND IT IS UP" : "which does not answer");
 	fflush(stdout);
+}
+
+static void tell_alone(const struct patient *c)
+{
+	const struct nl_volume *up = pool_copy_up(c->p, c->lv->uuid);
+	const struct nl_member *alone = up ? member_alone(up) : NULL;
+
+	if (alone && !alone->self)
+		printf("Lacks:        ALL WRITES since this copy was last up to date. Only %s has them,\n"
+		       "              and it has gone on alone since %s\n", pool_host(c->p, alone->machine),
+		       TIME_TEXT(alone->alone_since * RAFTBLK_NSEC_PER_SEC));
 }
 
 /* This copy may have missed a change of the members, so any machine may have one. */
@@ -73,9 +87,12 @@ static void ask_pool(struct patient *c)
 
 		if (!m->self && (expected || sight_hears(p->sight, m->id)) &&
 		    !address_from_module(member_address(m), &addr))
-			ask_at(c, &addr, pool_host(p, m->id), expected);
+			ask_at(c, &addr, pool_host(p, m->id), expected,
+			       catalog_is_witness(p->catalog, m->id));
 	}
-	if (c->answers || (find_needs_nobody(c->f) && pool_copy_up(p, c->lv->uuid)))
+	tell_alone(c);
+	if (c->answers || c->witness_answers ||
+	    (find_needs_nobody(c->f) && pool_copy_up(p, c->lv->uuid)))
 		c->led = !ask_members_of(p->nl, POOLED_GROUP(p->name, c->lv->uuid), &c->members);
 }
 
@@ -85,7 +102,8 @@ static void ask_earlier_pool(struct patient *c)
 
 	for (const struct raftblk_member *m = config->member; m < config->member + config->nr; m++)
 		if (m->id != c->f->super.node_id)
-			ask_at(c, &m->addr, ADDRESS_TEXT(&m->addr), true);
+			ask_at(c, &m->addr, ADDRESS_TEXT(&m->addr), true,
+			       !raftblk_member_has_data(m));
 }
 
 /* The device of the old volume never becomes one of the new volume on another machine. */
@@ -137,7 +155,7 @@ static int check_force(const struct patient *c)
 	if (c->answers && c->ours && (c->lv->suspicion || find_is_suspect(c->f)))
 		return fail(REFUSED(DAMAGED), "nothing was done, because this copy is suspect, and another one is up. "
 			    "Rescue that one. If it is suspect too, take the pool down on its machine first");
-	if (c->answers && !force)
+	if (c->answers && !force && !flaw)
 		return fail(EXIT_ERROR, "nothing was done, because another copy is up, and may be newer. Compare "
 			    "them with --dry-run there. If this one is the best, add --force");
 	if (flaw && !force)

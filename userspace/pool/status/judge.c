@@ -40,7 +40,8 @@ enum raftblk_cause group_cause(const struct nl_volume *group)
 void finding_from_group(struct finding *f, const struct nl_volume *group)
 {
 	*f = FINDING(f->pool, group_cause(group), .volume = f->volume, .name = f->name,
-		     .group = group, .good = f->good, .stopped = f->stopped);
+		     .group = group, .good = f->good, .alone_since = f->alone_since,
+		     .stopped = f->stopped);
 	f->stopped |= raftblk_cause_grade(f->cause) == RAFTBLK_GRADE_STOPPED;
 	state(f, CONDITION_AS_GROUP);
 	advise(f, ADVICE_AS_GROUP);

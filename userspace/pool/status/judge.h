@@ -66,6 +66,7 @@ struct clauses {
  * @name: of the volume or logical volume, or NULL
  * @group: the group on this machine whose own verdict this is, or NULL
  * @good: the copies of @volume that vote, work and have all data
+ * @alone_since: since when only one of them has the writes, in seconds since 1970; or 0
  * @stopped: the I/O of @volume waits, even if @cause is a fault of this machine
  * @redundant: it only repeats a finding about a machine, or is no news
  */
@@ -77,6 +78,7 @@ struct finding {
 	const char *name;
 	const struct nl_volume *group;
 	u32 good;
+	u64 alone_since;
 	bool stopped;
 	bool redundant;
 	struct clauses conditions;

@@ -18,6 +18,8 @@ struct judge {
 
 #define FINDING(of, ...)	((struct finding){ .pool = (of), .cause = __VA_ARGS__ })
 
+#define ON(machine)	((struct ids){ 1, { machine } })
+
 /* Add a clause to @f.  The fields of struct clause follow; @on is @f->machine by default. */
 #define state(f, ...)	clause_add(f, &(f)->conditions, (struct clause){ .condition = __VA_ARGS__ })
 #define advise(f, ...)	clause_add(f, &(f)->advice, (struct clause){ .advice = __VA_ARGS__ })

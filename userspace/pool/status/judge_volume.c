@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The finding about a pool's volume, from what the catalog and the root say of its copies. */
 #include "../../module/observe.h"
+#include "../../module/volume.h"
 #include "../plan/choose.h"
 #include "../plan/lost.h"
 #include "../plan/room.h"
@@ -405,13 +406,48 @@ static void judge_local(struct finding *f, const struct nl_volume *group)
 		finding_from_group(f, group);
 }
 
+/* Nobody but the member that is @alone may lead.  Is that member away, or has it stopped? */
+static bool misses(const struct finding *f, const struct nl_member *alone)
+{
+	const struct place *p = volume_place(f->volume, alone->machine);
+
+	return !p || !(RUNNING & 1U << judge_place(f->pool->sight, f->volume, p));
+}
+
+/* The other copy is only out of date.  Machines that are no members name the same cause. */
+static void judge_missed(struct finding *f)
+{
+	f->cause = RAFTBLK_CAUSE_NO_LEADER;
+	state(f, CONDITION_DATA_MISSING);
+	state_if_any(f, CONDITION_COPY_AWAY, find(f, VOTERS, STATE(AWAY)));
+	state_if_any(f, CONDITION_COPY_STOPPED, find(f, VOTERS, STATE(STOPPED)));
+	advise_if_any(f, ADVICE_START, find(f, VOTERS, STATE(AWAY)));
+	advise_if_any(f, only_lacks_room(f, VOTERS) ? ADVICE_MAKE_ROOM : ADVICE_CHECK_DISK,
+		      find(f, VOTERS, FAILED & ~STATE(BAD)));
+	advise_if_any(f, ADVICE_RESCUE_BY_FORCE, find(f, VOTERS, STATE(STOPPED)));
+	advise_if_any(f, ADVICE_RESCUE_OLDER, find(f, VOTERS, RUNNING));
+}
+
+/* Only members know this.  It leaves the cause as it is, so that all machines name the same. */
+static void judge_alone(struct finding *f, const struct nl_member *alone)
+{
+	f->redundant = false;
+	state(f, CONDITION_ALONE, .on = ON(alone->machine), .amount = alone->alone_since);
+	if (alone->troubles & RAFTBLK_TROUBLE_LOST_LOG)
+		advise(f, ADVICE_RESCUE_BY_FORCE, .on = ON(alone->machine));
+}
+
 static void judge_ready(struct finding *f)
 {
 	const struct nl_volume *copy = pool_copy_up(f->pool, f->volume->uuid);
 	bool led_here = copy && copy->quorum && own_is(copy, RUNNING);
+	const struct nl_member *alone = copy && own_is(copy, RUNNING) ? member_alone(copy) : NULL;
 
+	f->alone_since = or_zero(alone, alone_since);
 	if (!led_here && !has_majority(f))
 		judge_no_majority(f);
+	else if (!led_here && alone && misses(f, alone))
+		judge_missed(f);
 	else if (!led_here && !volume_is_led(f->pool->sight, f->volume))
 		judge_no_leader(f);
 	else if (waits_for_data(f))
@@ -419,6 +455,8 @@ static void judge_ready(struct finding *f)
 	else
 		judge_working(f);
 	judge_witness(f);
+	if (alone)
+		judge_alone(f, alone);
 	f->stopped = raftblk_cause_grade(f->cause) == RAFTBLK_GRADE_STOPPED;
 	judge_local(f, copy);
 	judge_local(f, pool_device_up(f->pool, f->volume->uuid));

@@ -4,8 +4,6 @@
 #include "../plan/witness.h"
 #include "judge_internal.h"
 
-#define ON(machine)	((struct ids){ 1, { machine } })
-
 static void worsen(struct finding *f, enum raftblk_cause cause)
 {
 	f->cause = min(f->cause, cause);

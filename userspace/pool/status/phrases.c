@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../../lib/clock.h"
 #include "../../view/finding.h"
 #include "../plan/room.h"
 #include "report_internal.h"
@@ -122,6 +123,8 @@ static void add_field(char *text, const char *name, const void *source)
 		add(text, "%" PRIu64, c->amount);
 	else if (!strcmp(name, "time"))
 		add(text, "%s", time_of(c->amount));
+	else if (!strcmp(name, "date"))
+		add(text, "%s", TIME_TEXT(c->amount * RAFTBLK_NSEC_PER_SEC));
 	else if (!strcmp(name, "size"))
 		add(text, "%s", SIZE_TEXT(c->amount));
 	else if (!strcmp(name, "errno"))

@@ -7,6 +7,7 @@
  *	{hosts} {any} {each}		the clause's machines, joined by "and", "or" or "and on"
  *	{count} {one|many}		its count, and the words that fit it
  *	{amount} {time} {size} {errno}	its amount: as it is, in ms, in bytes, or as an error
+ *	{date}				its amount, in seconds since 1970
  *	{pool} {volume}			names
  *	{vg} {thin} {error}		the machine's volume group, thin pool and last error
  *	{backup} {found}		the name of one such logical volume there
@@ -90,6 +91,7 @@
 	X(NO_LEADER, "no leader, so I/O waits") \
 	X(NO_MAJORITY, "no majority, so I/O waits") \
 	X(DATA_MISSING, "no copy that works has all writes, so I/O waits") \
+	X(ALONE, "only {hosts} has the writes since {date}") \
 	X(NO_COPY, "I/O waits") \
 	X(FEW_COPIES, "{count} of {amount} copies work{s|}") \
 	X(NO_SPARE, "no other machine can take a copy") \
@@ -222,6 +224,8 @@
 	X(ASK_COPY, "'raftblk status {pool}/{volume}' on {any} says more") \
 	X(RESCUE, "if the other copies are gone for good, run 'raftblk rescue {pool}/{volume}' " \
 	  "on {any}") \
+	X(RESCUE_OLDER, "if the newest copy is gone for good, 'raftblk rescue {pool}/{volume}' on " \
+	  "{any} goes on WITHOUT its writes") \
 	X(RESCUE_BY_FORCE, "if the copy is suspect or damaged but still has a superblock, " \
 	  "'raftblk rescue {pool}/{volume} --force' on {any} takes it as it is") \
 	X(RESTORE, "if no copy comes back, restore a backup")

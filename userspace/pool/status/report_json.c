@@ -64,6 +64,7 @@ static void fill_volume(struct json_object *j, const struct report *r, const str
 	j_set_u64(j, "used", v->used);
 	j_set_u64(j, "copies", v->copies);
 	j_set_u64(j, "good_copies", f.good);
+	j_set_u64(j, "alone_since", f.alone_since);
 	j_set_bool(j, "has_majority", has_good_majority(r, v));
 	fill_places(j, r, v);
 	attached = j_array(j, "attached");

@@ -9,7 +9,7 @@
 enum metric {
 	POOL_STATE, TENDED, READABLE, DAMAGED,
 	UP, DRAINED, COPIES, PROMISED, BROKEN, THIN_SIZE, DATA, METADATA,
-	VOLUME_STATE, SIZE, USED, WANTED_COPIES, GOOD_COPIES, ATTACHED,
+	VOLUME_STATE, SIZE, USED, WANTED_COPIES, GOOD_COPIES, ATTACHED, ALONE,
 };
 
 /* @name: without "raftblk_" */
@@ -37,6 +37,8 @@ static const struct {
 	[WANTED_COPIES] = { "pool_volume_wanted_copies", "How many copies it should have" },
 	[GOOD_COPIES] = { "pool_volume_good_copies", "Copies that vote, answer and have all data" },
 	[ATTACHED] = { "pool_volume_attached", "On how many machines and clients it is attached" },
+	[ALONE] = { "pool_volume_alone_since_timestamp_seconds",
+		    "Since when only one machine has the writes; else the metric is absent" },
 };
 
 /* Begin a sample.  Pools of different clusters may have the same name. */
@@ -95,9 +97,11 @@ static void print_volume(const struct report *r, enum metric i, const struct poo
 	const struct finding f = judge_volume(&r->pool, v);
 	const double values[] = {
 		[VOLUME_STATE] = 1, [SIZE] = v->size, [USED] = v->used, [WANTED_COPIES] = v->copies,
-		[GOOD_COPIES] = f.good, [ATTACHED] = v->nr_users,
+		[GOOD_COPIES] = f.good, [ATTACHED] = v->nr_users, [ALONE] = f.alone_since,
 	};
 
+	if (i == ALONE && !f.alone_since)
+		return;
 	begin(i, r);
 	printf(",volume=\"%s\"", metrics_label(v->name));
 	if (i == VOLUME_STATE)

@@ -425,6 +425,8 @@ static int leave_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 	/* The last leader may have let members go.  Wait until their silence shows. */
 	if (holds && !raftblk_due(rep, rep->told.lead_since + 2 * r->params.election_ns))
 		return -EAGAIN;
+	if (holds && c->to == raftblk_config_alone_id(raft_config_committed(r)))
+		return -EHOSTDOWN;
 	if (holds && !raftblk_config_quorum(&r->config, mask & ~(1U << slot))) {
 		int err = raftblk_replica_unreachable(rep);
 

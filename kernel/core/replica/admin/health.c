@@ -7,7 +7,8 @@
  * know: their own troubles, whom they do not hear, and how far their catch-up is.  While there is
  * no leader, each member uses only what it hears itself.
  *
- * Consensus does not depend on this.  It is for users, and for members that have lost blocks.
+ * No safety of consensus depends on this.  It is for users, for members that have lost blocks, and
+ * for a leader that has to know what the log of its witness still has.
  */
 #include "admin.h"
 
@@ -54,6 +55,21 @@ static struct raftblk_member_health *health_get(struct raftblk_replica *rep, u32
 	*h = (struct raftblk_member_health){ .id = id, .heard_at = rep->now };
 	h->stored_at = rep->now;
 	return h;
+}
+
+/* A copy that was away has an old configuration.  Without a leader, only the witness tells it. */
+struct raftblk_alone raftblk_replica_alone(const struct raftblk_replica *rep)
+{
+	const struct raft *r = &rep->raft;
+	struct raftblk_alone own = { raftblk_config_alone_id(&r->config), r->config.alone_since };
+	const struct raftblk_member_health *h;
+
+	if (own.id || r->leader)
+		return own;
+	raftblk_for_each(h, rep->health.member)
+		if (h->alone.id)
+			return h->alone;
+	return own;
 }
 
 /* ---- who answers ---- */
@@ -147,7 +163,9 @@ static void look_as_leader(struct raftblk_replica *rep, struct raftblk_member_he
 	const struct raft *r = &rep->raft;
 	u64 match = h->id == r->id ? rep->log.durable : r->peer[slot].match;
 
-	set_incomplete(rep, h, h->id != r->id && r->peer[slot].incomplete);
+	set_incomplete(rep, h, h->id != r->id && r->peer[slot].incomplete &&
+		       !raft_may_rest(r, slot));
+	h->rests = raft_rests(r, slot) && r->peer[slot].lease_at;
 	h->lag_known = raft_lag_is_known(r, slot);
 	h->lag = rep->log.last - min(match, rep->log.last);
 	h->lag_ms = ms_of(raft_lag_ns(r, rep->now, slot));
@@ -160,6 +178,7 @@ static void look_as_leader(struct raftblk_replica *rep, struct raftblk_member_he
 /* What a lost leader has seen says nothing about the next one.  But a stall has to end first. */
 static void look_without_leader(struct raftblk_replica *rep, struct raftblk_member_health *h)
 {
+	h->rests = false;
 	raftblk_troubles_told(rep, h, h->seen & RAFTBLK_TROUBLE_STALLED);
 }
 
@@ -171,6 +190,7 @@ static void forget_report(const struct raftblk_replica *rep, struct raftblk_memb
 	h->said = 0;
 	h->unheard = 0;
 	h->follows = 0;
+	h->alone.id = 0;
 }
 
 /* Return true if there is news for the others. */
@@ -236,23 +256,24 @@ static void excuse_silence(struct raftblk_replica *rep)
 
 /*
  * Check who answers, and what gets done.  While there is a leader, no raftblk_remind() is needed,
- * because heartbeats cause events.
+ * because heartbeats cause events.  But a leader that is alone stays the leader when it is dead.
  */
 void raftblk_health_step(struct raftblk_replica *rep)
 {
 	struct raftblk_health *all = &rep->health;
 	const struct raft *r = &rep->raft;
+	bool led = r->leader && !raftblk_config_alone_id(&r->config);
 	bool news;
 	u32 i;
 
 	if (r->removed || r->quiet.on ||
-	    (r->leader ? rep->now < all->look_at : !raftblk_due(rep, all->look_at)))
+	    (led ? rep->now < all->look_at : !raftblk_due(rep, all->look_at)))
 		return;
 	if (r->quiet.ended_at > all->looked_at)
 		excuse_silence(rep);
 	all->looked_at = rep->now;
 	all->look_at = rep->now + r->params.election_ns / LOOKS;
-	if (!r->leader)
+	if (!led)
 		raftblk_remind(rep, all->look_at);
 	if (r->leader)
 		all->leader = r->leader;
@@ -278,6 +299,7 @@ static void health_encode(const struct raftblk_replica *rep, const struct raftbl
 	const struct raftblk_catchup_progress *p = &h->progress;
 	u32 flags = (h->away ? RAFTBLK_HEALTH_AWAY : 0) |
 		    (h->incomplete ? RAFTBLK_HEALTH_INCOMPLETE : 0) |
+		    (h->rests ? RAFTBLK_HEALTH_RESTS : 0) |
 		    (h->lag_known ? RAFTBLK_HEALTH_LAG : 0) |
 		    (p->rate_known ? RAFTBLK_HEALTH_RATE : 0) |
 		    (h->reports ? RAFTBLK_HEALTH_REPORTS : 0) |
@@ -333,6 +355,7 @@ static void health_decode(struct raftblk_replica *rep, const struct raftblk_wire
 		set_away(h, flags & RAFTBLK_HEALTH_AWAY,
 			 rep->now - away_ms * RAFTBLK_NSEC_PER_MSEC);
 	set_incomplete(rep, h, flags & RAFTBLK_HEALTH_INCOMPLETE);
+	h->rests = flags & RAFTBLK_HEALTH_RESTS;
 	h->lag_known = flags & RAFTBLK_HEALTH_LAG;
 	h->lag = le64_to_cpu(w->lag);
 	h->lag_ms = le64_to_cpu(w->lag_ms);
@@ -343,8 +366,8 @@ static void health_decode(struct raftblk_replica *rep, const struct raftblk_wire
 		raftblk_trouble_leader_lost(rep);
 }
 
-/* A report begins with the sender.  Then come the members that it does not hear, and its leader. */
-static void report_decode(struct raftblk_replica *rep, const struct raftblk_msg *m)
+/* A report begins with the sender.  Then come the members about which it has something to say. */
+static void report_decode(struct raftblk_replica *rep, u32 slot, const struct raftblk_msg *m)
 {
 	struct raftblk_member_health *h = health_get(rep, m->from);
 	const struct raftblk_wire_health *w = m->body;
@@ -352,9 +375,11 @@ static void report_decode(struct raftblk_replica *rep, const struct raftblk_msg 
 
 	h->said_at = rep->now;
 	h->said = troubles_decode(w);
-	h->first = le64_to_cpu(w->lag);
+	raft_peer_log_begins(&rep->raft, slot, le64_to_cpu(w->lag),
+			     le32_to_cpu(w->flags) & RAFTBLK_HEALTH_WRAPPED);
 	h->unheard = 0;
 	h->follows = 0;
+	h->alone.id = 0;
 	for (i = 1; i < m->nr; i++) {
 		const struct raftblk_member_health *other =
 			raftblk_health_find(rep, le32_to_cpu(w[i].id));
@@ -363,6 +388,8 @@ static void report_decode(struct raftblk_replica *rep, const struct raftblk_msg 
 			h->unheard |= raftblk_health_bit(rep, other);
 		if (other && (le32_to_cpu(w[i].flags) & RAFTBLK_HEALTH_FOLLOWED))
 			h->follows = other->id;
+		if (other && (le32_to_cpu(w[i].flags) & RAFTBLK_HEALTH_ALONE))
+			h->alone = (struct raftblk_alone){ other->id, le64_to_cpu(w[i].lag) };
 	}
 	if (!raft_has_majority(&rep->raft, rep->now)) {
 		set_incomplete(rep, h, le32_to_cpu(w->flags) & RAFTBLK_HEALTH_INCOMPLETE);
@@ -384,7 +411,7 @@ void raftblk_receive_health(struct raftblk_replica *rep, u32 slot, struct raftbl
 	u32 i;
 
 	if (is_report(m))
-		report_decode(rep, m);
+		report_decode(rep, slot, m);
 	if (rep->raft.role == RAFT_LEADER) {
 		if (rep->raft.peer[slot].incomplete)
 			progress_decode(&health_get(rep, m->from)->progress, w);
@@ -422,24 +449,29 @@ static u32 report_encode(struct raftblk_replica *rep, struct raftblk_wire_health
 	const struct raftblk_member_health *h = raftblk_health_find(rep, rep->raft.id);
 	struct raftblk_member_health self = {
 		.id = rep->raft.id,
-		.incomplete = rep->raft.incomplete,
+		.incomplete = raftblk_replica_catches_up(rep),
 		.reports = true,
 		.lag = rep->log.first,
 		.said = h ? h->said : 0,
 	};
 	u32 unheard = h ? h->unheard : 0, leader = followed(rep), nr = 1;
+	u32 alone = raftblk_config_alone_id(&rep->raft.config);
 
 	if (self.incomplete)
 		raftblk_replica_progress(rep, rep->now, &self.progress);
 	health_encode(rep, &self, w);
+	if (rep->log.wrapped && rep->raft.witness.on)
+		w->flags |= cpu_to_le32(RAFTBLK_HEALTH_WRAPPED);
 	raftblk_for_each(h, rep->health.member) {
 		u32 flags = unheard & raftblk_health_bit(rep, h) ? RAFTBLK_HEALTH_UNHEARD :
 			    leader && h->id == leader ? RAFTBLK_HEALTH_FOLLOWED : 0;
+		bool is_alone = alone && h->id == alone && alone != self.id;
 
-		if (flags)
+		if (flags || is_alone)
 			w[nr++] = (struct raftblk_wire_health){
 				.id = cpu_to_le32(h->id),
-				.flags = cpu_to_le32(flags),
+				.flags = cpu_to_le32(flags | (is_alone ? RAFTBLK_HEALTH_ALONE : 0)),
+				.lag = cpu_to_le64(is_alone ? rep->raft.config.alone_since : 0),
 			};
 	}
 	return nr;

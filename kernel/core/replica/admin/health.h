@@ -18,6 +18,12 @@ struct raftblk_watch {
 	u64 moved_at;
 };
 
+/* The member that commits alone, or 0, and since when, in seconds since 1970. */
+struct raftblk_alone {
+	u32 id;
+	u32 since;
+};
+
 /**
  * struct raftblk_member_health - what is known of one member, this one included
  * @id: its node id; 0: the struct is free
@@ -27,15 +33,16 @@ struct raftblk_watch {
  * @since: since when it is away or, if it is not, since when it answers
  * @told_at: when its absence began, if users were told that it is away; else 0
  * @incomplete: it is catching up
+ * @rests: it is a witness that gets no entries
  * @lag_known, @lag, @lag_ms: see struct raftblk_wire_health
  * @progress: progress of its catch-up, by its last report
  * @seen, @said: enum raftblk_trouble: what the leader sees, and what the member itself says
  * @said_at: when its last report about itself arrived; 0: that is long ago
  * @reports: such reports reach the leader.  Modules of release 0.1 send none
  * @report: whether they reach this member
- * @first: the first entry of its log, by its last report
  * @unheard: the members that it does not hear, see raftblk_health_bit()
  * @follows: by its last report, it hears this leader, and could read for others; or 0
+ * @alone: by its last report, its configuration has this
  * @match: leader: how far it had stored the log at the last look; 0: not known
  * @stored_at: when it last stored an entry, or lacked none
  */
@@ -47,6 +54,7 @@ struct raftblk_member_health {
 	u64 since;
 	u64 told_at;
 	bool incomplete;
+	bool rests;
 	bool lag_known;
 	u64 lag;
 	u64 lag_ms;
@@ -56,9 +64,9 @@ struct raftblk_member_health {
 	u64 said_at;
 	bool reports;
 	struct raftblk_watch report;
-	u64 first;
 	u32 unheard;
 	u32 follows;
+	struct raftblk_alone alone;
 	u64 match;
 	u64 stored_at;
 };

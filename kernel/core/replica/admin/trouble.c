@@ -109,7 +109,7 @@ static bool is_past_witness(const struct raftblk_replica *rep, u64 match)
 		const struct raftblk_member_health *h = raftblk_health_find(rep, m->id);
 
 		if (!raftblk_member_has_data(m) && raftblk_member_votes(m) && h && h->reports &&
-		    match + 1 < h->first)
+		    match + 1 < rep->raft.peer[i].log_first)
 			return true;
 	}
 	return false;
@@ -120,11 +120,9 @@ static bool is_past_witness(const struct raftblk_replica *rep, u64 match)
  * leader has seen goes on until the member gets further, or has everything.
  */
 static bool is_stalled(struct raftblk_replica *rep, struct raftblk_member_health *h, u64 match,
-		       bool behind)
+		       bool owes)
 {
-	bool owes = match < rep->log.last && !h->away && !h->incomplete && !behind;
-
-	if (!owes || (h->match && match != h->match))
+	if (!owes || h->away || (h->match && match != h->match))
 		h->stored_at = rep->now;
 	h->match = match;
 	return has_passed(rep, h->stored_at, RAFTBLK_STALL_TIMES);
@@ -136,8 +134,11 @@ u32 raftblk_troubles_seen(struct raftblk_replica *rep, struct raftblk_member_hea
 {
 	const struct raft *r = &rep->raft;
 	const struct raft_peer *p = &r->peer[slot];
-	bool behind = h->id != r->id && p->progress == RAFT_BEHIND;
-	u32 troubles = is_stalled(rep, h, match, behind) ? RAFTBLK_TROUBLE_STALLED : 0;
+	bool witness = h->id != r->id && raft_may_rest(r, slot);
+	bool behind = h->id != r->id && p->progress == RAFT_BEHIND && !witness;
+	bool owes = witness ? raft_witness_lacks(r, slot) :
+			      match < rep->log.last && !h->incomplete && !behind;
+	u32 troubles = is_stalled(rep, h, match, owes) ? RAFTBLK_TROUBLE_STALLED : 0;
 
 	if (h->id == r->id)
 		return troubles;
@@ -216,11 +217,11 @@ void raftblk_member_facts(const struct raftblk_replica *rep, const struct raftbl
 
 	m->self = self;
 	m->away = !self && h->away;
-	m->incomplete = self ? r->incomplete : h->incomplete;
+	m->incomplete = self ? raftblk_replica_catches_up(rep) : h->incomplete;
 	if (m->away)
 		return;
 	m->troubles = h->seen | h->said;
-	if (self && r->follow.behind && !r->incomplete)
+	if (self && raftblk_replica_is_behind(rep) && !r->incomplete)
 		m->troubles |= RAFTBLK_TROUBLE_BEHIND;
 	if (!m->incomplete && h->lag_ms > late_ms)
 		m->troubles |= RAFTBLK_TROUBLE_LATE;
@@ -254,6 +255,7 @@ void raftblk_replica_facts(const struct raftblk_replica *rep, u64 now, struct ra
 		.disk_silent = r->stuck.disk,
 	};
 	u64 electing_since = rep->health.majority_at;
+	u32 alone = raftblk_replica_alone(rep).id;
 	u32 i;
 
 	memset(f, 0, sizeof(*f));
@@ -273,6 +275,8 @@ void raftblk_replica_facts(const struct raftblk_replica *rep, u64 now, struct ra
 			raftblk_health_find(rep, r->config.member[i].id);
 
 		f->member[i].flags = r->config.member[i].flags;
+		if (r->config.member[i].id == alone)
+			f->member[i].flags |= RAFTBLK_MEMBER_ALONE;
 		if (h)
 			raftblk_member_facts(rep, h, &f->member[i]);
 		if (h && !h->away)

@@ -257,7 +257,8 @@ static void verify_ask(struct raftblk_replica *rep)
 			chunk_begin(v, v->chunk, rep->now);
 		return;
 	}
-	if (hweight32(v->members) < 2) {
+	/* Beside a witness, the other copy may be gone for good.  Then only read this one. */
+	if (hweight32(v->members) < 2 && (!rep->raft.witness.on || v->rewrite)) {
 		v->at = raftblk_remind(rep, rep->now + RAFTBLK_NSEC_PER_SEC);
 		return;
 	}

@@ -15,7 +15,7 @@ static enum raftblk_copy_state member_state(const struct raftblk_replica *rep,
 		return RAFTBLK_COPY_AWAY;
 	raftblk_member_facts(rep, h, &f);
 	f.away |= !f.self && !rep->raft.peer[slot].lease_at;
-	if (rep->raft.peer[slot].progress == RAFT_BEHIND)
+	if (rep->raft.peer[slot].progress == RAFT_BEHIND && !raft_may_rest(&rep->raft, slot))
 		f.troubles |= RAFTBLK_TROUBLE_BEHIND;
 	return raftblk_copy_state(&f);
 }
@@ -51,6 +51,18 @@ static void put_health(const struct raftblk_replica *rep, const struct raftblk_c
 	v->lacking = cpu_to_le16(lacking);
 }
 
+/* A client of release 0.4 would refuse RAFTBLK_MEMBER_ALONE, and no client needs it. */
+static void put_config(const struct raftblk_config *config, struct raftblk_disk_config *d)
+{
+	int slot = raftblk_config_find(config, raftblk_config_alone_id(config));
+
+	raftblk_config_encode(config, d);
+	if (slot < 0)
+		return;
+	d->member[slot].flags &= ~RAFTBLK_MEMBER_ALONE;
+	d->member[slot].replaces = 0;
+}
+
 void raftblk_replica_view(const struct raftblk_replica *rep, struct raftblk_disk_view *v)
 {
 	const struct raftblk_config *config = raft_config_committed(&rep->raft);
@@ -59,7 +71,7 @@ void raftblk_replica_view(const struct raftblk_replica *rep, struct raftblk_disk
 
 	memset(v, 0, sizeof(*v));
 	v->config_index = cpu_to_le64(config->index);
-	raftblk_config_encode(config, &v->config);
+	put_config(config, &v->config);
 	v->sectors = cpu_to_le64(rep->ini.size);
 	v->features = cpu_to_le64(rep->ini.features);
 	memcpy(v->zero_shift, rep->ini.zero_shift, sizeof(v->zero_shift));

@@ -54,7 +54,7 @@ void raftblk_apply_committed(struct raftblk_replica *rep, const struct raftblk_e
 	if (raftblk_entry_is_data(e))
 		raftblk_pending_add(&ap->pending, e, index);
 	else if (e->op == RAFTBLK_OP_CONFIG || e->op == RAFTBLK_OP_RESIZE ||
-		 e->op == RAFTBLK_OP_SECTIONS)
+		 e->op == RAFTBLK_OP_SECTIONS || rep->raft.witness.on)
 		ap->urgent = index;
 }
 

@@ -46,12 +46,6 @@ static inline bool raftblk_replica_is_diskless(const struct raftblk_replica *rep
 	return rep->diskless && !rep->ini.stopping && !rep->raft.removed;
 }
 
-/* A witness has a log, but no data area.  So applying an entry writes nothing. */
-static inline bool raftblk_replica_is_witness(const struct raftblk_replica *rep)
-{
-	return !rep->super.data_sectors;
-}
-
 /* All parts of a member use the timer and the event queue of its initiator, see initiator.h. */
 #define raftblk_remind(rep, at)			raftblk_ini_remind(&(rep)->ini, at)
 #define raftblk_due(rep, at)			raftblk_ini_due(&(rep)->ini, at)

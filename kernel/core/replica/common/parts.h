@@ -29,11 +29,13 @@ enum raftblk_wish {
  * @unapplied_bytes: sum of raftblk_apply_bytes() of the entries in (applied, @last]
  * @replay_end: entries up to here may be in the data area, because they may have been applied
  *	before the last restart
+ * @changed: the last committed entry that is no write
  */
 struct raftblk_track {
 	u64 last;
 	u64 unapplied_bytes;
 	u64 replay_end;
+	u64 changed;
 	struct raftblk_writers writers;
 };
 

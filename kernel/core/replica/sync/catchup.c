@@ -331,7 +331,7 @@ void raftblk_replica_progress(const struct raftblk_replica *rep, u64 now,
 	u64 left = raftblk_fetch_left(rep);
 
 	memset(p, 0, sizeof(*p));
-	if (!rep->raft.incomplete)
+	if (!raftblk_replica_catches_up(rep))
 		return;
 	p->incomplete = true;
 	p->source = rep->catchup.source;

@@ -150,12 +150,6 @@ void raftblk_receive_fetch(struct raftblk_replica *rep, u32 slot, struct raftblk
 		s->hash[i] = le64_to_cpu(f->hash[i]);
 }
 
-/* Only a leader answers.  If this member does not lead, the requester will ask again. */
-void raftblk_receive_catchup_req(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
-{
-	rep->owed[slot].boundary = rep->raft.role == RAFT_LEADER ? m->ctx : 0;
-}
-
 /* A comparison goes forwards, and this member may have missed its beginning. */
 void raftblk_receive_verify_req(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
@@ -348,67 +342,6 @@ bool raftblk_serve_done(struct raftblk_replica *rep, u64 now, u32 id,
 }
 
 /* ---- answers ---- */
-
-/* Make the message a BOUNDARY, which has the sections.  Return false if memory is short. */
-static bool put_sections(struct raftblk_replica *rep, struct raftblk_msg *m)
-{
-	struct raftblk_wire_boundary_sections *b = &rep->scratch.body.boundary;
-	u32 crc;
-
-	m->payload = raftblk_sections_pack(rep, &m->bytes, &crc);
-	m->type = RAFTBLK_MSG_BOUNDARY;
-	m->body_bytes = sizeof(*b);
-	b->crc = cpu_to_le32(crc);
-	b->reserved = 0;
-	return m->payload;
-}
-
-/*
- * Name a boundary: the last entry that is applied here.  It is committed, and all later entries are
- * in the log, because only entries up to the checkpoint are dropped.
- */
-static bool poll_boundary(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
-{
-	struct raftblk_wire_boundary *b = &rep->scratch.body.boundary.boundary;
-
-	/* Sections are payload, so they need the data connection. */
-	if (rep->applied.sections.bytes && !(rep->idle.ready & (1U << (16 + slot))))
-		return false;
-	raftblk_replica_msg(rep, m, RAFTBLK_MSG_CATCHUP_RESP, slot);
-	m->ctx = rep->owed[slot].boundary;
-	rep->owed[slot].boundary = 0;
-	/*
-	 * A witness does not name a boundary.  If it did, the requester would begin to catch up,
-	 * and give up a data area that is old but complete.  Then the requester might find no
-	 * member that can send the missing data, because a witness has none.
-	 */
-	if (!rep->applied.index || raftblk_replica_is_witness(rep)) {
-		m->status = EAGAIN;
-		return true;
-	}
-	m->body_bytes = sizeof(*b);
-	raftblk_apply_seal(rep);
-	if (rep->applied.sections.bytes && !put_sections(rep, m))
-		return false;
-	raft_boundary_named(&rep->raft, slot, rep->applied.index);
-	m->index = rep->applied.index;
-	m->log_term = rep->applied.term;
-	memset(b, 0, sizeof(*b));
-	b->owner_node = cpu_to_le32(rep->applied.owner.node);
-	b->owner_token = cpu_to_le64(rep->applied.owner.token);
-	b->volume_sectors = cpu_to_le64(rep->applied.volume_sectors);
-	b->config_index = cpu_to_le64(rep->applied.config.index);
-	raftblk_config_encode(&rep->applied.config, &b->config);
-	m->body = b;
-	return true;
-}
-
-bool raftblk_serve_answer(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
-{
-	if (rep->raft.role != RAFT_LEADER)
-		rep->owed[slot].boundary = 0;
-	return rep->owed[slot].boundary && poll_boundary(rep, slot, m);
-}
 
 static void put_data(struct raftblk_replica *rep, struct raftblk_serve *s, struct raftblk_msg *m)
 {

@@ -136,6 +136,11 @@ static inline bool raftblk_survey_has_ended(const struct raftblk_survey *s)
 /* listing.c */
 bool raftblk_listing_poll(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
 
+/* boundary.c */
+/* Tell consensus which boundary a witness would get. */
+void raftblk_boundary_step(struct raftblk_replica *rep);
+bool raftblk_boundary_answer(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
+
 /* serve.c */
 static inline bool raftblk_may_serve(const struct raftblk_replica *rep)
 {
@@ -147,7 +152,6 @@ void raftblk_serve_exit(struct raftblk_replica *rep);
 void raftblk_serve_step(struct raftblk_replica *rep);
 bool raftblk_serve_hash(struct raftblk_replica *rep, u32 peer, u64 ctx, u64 chunk, u64 index);
 bool raftblk_serve_is_idle(const struct raftblk_replica *rep);
-bool raftblk_serve_answer(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m);
 bool raftblk_serve_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
 bool raftblk_serve_next(struct raftblk_replica *rep, struct raftblk_action *a);
 bool raftblk_serve_holds(const struct raftblk_replica *rep, const struct raftblk_entry *e);

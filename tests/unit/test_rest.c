@@ -1,0 +1,312 @@
+// SPDX-License-Identifier: GPL-2.0
+/* A pool's volume with the copies 1 and 2, and the witness 3: resting, waking and going alone. */
+#include "../../kernel/core/replica/internal.h"
+#include "world.h"
+
+static void boot(struct world *w)
+{
+	struct raftblk_roster r = { .version = 1 };
+
+	world_start(w);
+	r.machines = w->rep.raft.config;
+	raftblk_replica_follow_root(&w->rep, now, &r);
+	world_run(w);
+}
+
+/* 1 leads, and has the device open. */
+static void start(void)
+{
+	for (u32 id = 1; id <= 3; id++) {
+		struct raftblk_member *m = world[id].ckpt[0].applied.config.member;
+
+		world_make(id, 3);
+		world[id].super.incompat = RAFTBLK_POOLED | RAFTBLK_POOLED_FEATURES;
+		world[id].super.copies = 2;
+		for (u32 i = 0; i < 3; i++)
+			m[i].machine = i + 1;
+		m[2].flags |= RAFTBLK_MEMBER_WITNESS;
+	}
+	W3->super.data_sectors = 0;
+	for_each_world(w)
+		boot(w);
+	lead(W1);
+	pass(100);
+	upgrade_all(RAFTBLK_POOLED_FEATURES);
+	lead_and_open(W1);
+	pass(1000);
+}
+
+static struct raftblk_req *write_block(u32 i)
+{
+	return submit(W1, RAFTBLK_OP_WRITE, i % 16 * 8, 8, i + 1);
+}
+
+static bool waits(const struct raftblk_req *req)
+{
+	return req->state != RAFTBLK_REQ_ENDED;
+}
+
+static void write_some(u32 nr)
+{
+	for (u32 i = 0; i < nr; i++) {
+		struct raftblk_req *req = write_block(i);
+
+		for (u32 ms = 0; ms < 2000 && waits(req); ms++)
+			pass(1);
+		ended(req, 0);
+	}
+}
+
+static bool is_alone(void)
+{
+	return raftblk_config_alone_id(raft_config_committed(&W1->rep.raft)) == 1;
+}
+
+static void go_alone(void)
+{
+	start();
+	world_crash(W2);
+	write_some(W_RING_SECTORS / 8);
+	pass(2000);
+	check(is_alone());
+}
+
+static void restart_leader(void)
+{
+	W1->map_saved = W1->rep.applied.index;
+	world_crash(W1);
+	boot(W1);
+	pass(10000);
+}
+
+static enum raftblk_cause cause_on(struct world *w)
+{
+	struct raftblk_verdict verdict;
+	struct raftblk_facts facts;
+
+	raftblk_replica_facts(&w->rep, now, &facts);
+	raftblk_judge(&facts, &verdict);
+	return verdict.cause;
+}
+
+REPLICA_TEST(rest_gets_nothing, "a witness that rests stores no write, and is no trouble")
+{
+	u32 records;
+
+	start();
+	records = W3->count[RAFTBLK_ACT_LOG_WRITE];
+	write_some(W_RING_SECTORS / 4);
+	pass(20000);
+	check(W3->count[RAFTBLK_ACT_LOG_WRITE] == records && W3->rep.log.last < W1->rep.log.first);
+	for_each_world(w)
+		check(cause_on(w) == RAFTBLK_CAUSE_NONE && raftblk_health_find(&w->rep, 3)->rests);
+}
+
+REPLICA_TEST(rest_shows_dead_disk, "a witness that rests writes its disk now and then")
+{
+	start();
+	write_some(1);
+	W3->hold = BIT_ACT(CKPT_WRITE);
+	pass(80 * 1000);
+	check(cause_on(W1) == RAFTBLK_CAUSE_STALLED);
+	world_release(W3);
+}
+
+REPLICA_TEST(rest_hung_copy, "a witness wakes for a copy whose disk hangs, and then rests again")
+{
+	start();
+	write_some(8);
+	W2->hold = BIT_ACT(LOG_WRITE);
+	write_some(1);
+	check(W3->rep.log.last == W1->rep.log.last && W3->rep.log.first == W1->rep.log.last);
+	world_release(W2);
+	pass(200);
+	write_some(1);
+	check(W3->rep.log.last == W1->rep.log.last - 1 && !is_alone());
+}
+
+REPLICA_TEST(rest_before_down, "a witness wakes before a copy goes down")
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_LEAVE, .to = 2 };
+
+	start();
+	write_some(8);
+	pass(2000);
+	check(!change_now(W1, &c));
+	pass(500);
+	check(W3->rep.log.last == W1->rep.log.last);
+}
+
+REPLICA_TEST(alone_not_early, "a leader is not alone while the witness has all that a copy lacks")
+{
+	start();
+	write_some(W_RING_SECTORS / 4);
+	world_crash(W2);
+	write_some(W_RING_SECTORS / 32);
+	pass(20000);
+	check(!is_alone());
+	/* A new leader does not know what the copy has. */
+	restart_leader();
+	pass(10000);
+	check(raft_leads(&W1->rep.raft) && !is_alone());
+}
+
+REPLICA_TEST(alone_after_restart, "a leader goes alone although it has restarted since a copy left")
+{
+	start();
+	world_crash(W2);
+	write_some(W_RING_SECTORS / 16);
+	pass(2000);
+	restart_leader();
+	lead_and_open(W1);
+	check(!is_alone());
+	write_some(W_RING_SECTORS / 16);
+	pass(2000);
+	check(is_alone());
+}
+
+REPLICA_TEST(alone_until_level, "a leader stays alone until the other copy has all that is committed")
+{
+	struct raftblk_change down = { .kind = RAFTBLK_CHANGE_LEAVE, .to = 1 };
+	struct raft_peer *copy = &W1->rep.raft.peer[1];
+
+	go_alone();
+	boot(W2);
+	for (u32 ms = 0; ms < 20000 && copy->counted != W1->rep.log.last; ms++)
+		pass(1);
+	W2->hold = BIT_ACT(LOG_WRITE);
+	raft_peer_gone(&W1->rep.raft, 2);
+	W2->cut = true;
+	pass(600);
+	write_some(20);
+	W2->cut = false;
+	pass(300);
+	check(copy->counted < W1->rep.raft.commit && raftblk_config_alone_id(&W1->rep.raft.config));
+	world_release(W2);
+	pass(2000);
+	check(!is_alone() && !change_now(W1, &down));
+}
+
+REPLICA_TEST(alone_may_not_leave, "a leader that is alone may not go down while another one writes")
+{
+	struct raftblk_change down = { .kind = RAFTBLK_CHANGE_LEAVE, .to = 1 };
+	struct raftblk_change lock = {
+		.kind = RAFTBLK_CHANGE_LOCK, .lock_op = RAFTBLK_LOCK_TAKE,
+		.lock = { .name = "a", .node = 2, .nonce = 1 },
+	};
+
+	start();
+	pass(2000);
+	check(!change_now(W1, &lock));
+	raftblk_config_set_alone(&W1->rep.raft.config, 1, 1);
+	raft_set_paused(&W1->rep.raft, true);
+	check(change_now(W1, &down) == -EHOSTDOWN);
+}
+
+REPLICA_TEST(alone_damaged, "all say that nobody can lead if the log of the only whole copy is damaged")
+{
+	u64 pos;
+
+	go_alone();
+	write_some(2);
+	pos = raftblk_log_entry(&W1->rep.log, W1->rep.log.last)->rec_pos;
+	write_some(4);
+	pass(100);
+	world_crash(W1);
+	W1->ring[pos % W_RING_SECTORS * 512 + 100] ^= 1;
+	boot(W1);
+	boot(W2);
+	pass(30000);
+	for_each_world(w)
+		check(cause_on(w) == RAFTBLK_CAUSE_NOBODY_CAN_LEAD);
+}
+
+REPLICA_TEST(alone_verifies, "verify reads the only copy that is there beside a witness")
+{
+	go_alone();
+	check(!raftblk_replica_verify(&W1->rep, now, false, 0));
+	pass(20000);
+	check(W1->rep.verify.state == RAFTBLK_VERIFY_OFF && !W1->rep.verify.status);
+	check(W1->rep.verify.left_out && W1->count[RAFTBLK_ACT_CHUNK_HASH]);
+}
+
+REPLICA_TEST(alone_needs_lease, "a leader that is alone commits only while a member answers it")
+{
+	struct raftblk_req *req;
+	u64 last;
+
+	go_alone();
+	last = W3->rep.log.last;
+	ended(write_block(0), 0);
+	W3->cut = true;
+	pass(500);
+	req = write_block(1);
+	pass(100);
+	check(raft_leads(&W1->rep.raft) && waits(req));
+	W3->cut = false;
+	pass(200);
+	ended(req, 0);
+	check(W3->rep.log.last == last);
+}
+
+REPLICA_TEST(alone_is_told, "all members know since when one is alone, but no client gets the flag")
+{
+	struct raftblk_config seen;
+	struct raftblk_disk_view view;
+	u32 since;
+
+	go_alone();
+	since = W1->rep.raft.config.alone_since;
+	check(since && cause_on(W1) == RAFTBLK_CAUSE_ALONE && cause_on(W3) == RAFTBLK_CAUSE_ALONE);
+	raftblk_replica_view(&W1->rep, &view);
+	check(!raftblk_config_decode(&seen, &view.config) && !raftblk_config_alone_id(&seen));
+	W1->map_saved = W1->rep.applied.index;
+	world_crash(W1);
+	boot(W2);
+	pass(20000);
+	check(W2->rep.raft.role != RAFT_LEADER && W3->rep.raft.role != RAFT_LEADER);
+	check(raftblk_replica_alone(&W2->rep).id == 1 && raftblk_replica_alone(&W2->rep).since == since);
+	check(cause_on(W2) == RAFTBLK_CAUSE_DATA_MISSING);
+	boot(W1);
+	pass(20000);
+	check(raft_leads(&W1->rep.raft) && !is_alone() && cause_on(W1) == RAFTBLK_CAUSE_NONE);
+	check(!memcmp(W1->data, W2->data, sizeof(W1->data)));
+}
+
+REPLICA_TEST(alone_waits_once, "a copy that gets its boundary and then hangs delays writes only once")
+{
+	go_alone();
+	write_some(W_RING_SECTORS / 4);
+	W2->cut = true;
+	boot(W2);
+	pass(8000);
+	W2->hold = BIT_ACT(CKPT_WRITE);
+	W2->cut = false;
+	pass(3000);
+	check(W1->rep.raft.peer[1].awaited);
+	for (u32 i = 0; i < 20; i++, pass(100))
+		ended(write_block(i), 0);
+	world_release(W2);
+}
+
+TEST(alone_config, "config: only one voter with data can be alone, and it keeps its time")
+{
+	const u8 votes = RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW;
+	struct raftblk_config c = { .nr = 3, .next_id = 4 }, read;
+	struct raftblk_disk_config d;
+
+	for (u32 i = 0; i < 3; i++)
+		c.member[i] = (struct raftblk_member){ .id = i + 1, .flags = votes, .addr.family = 4 };
+	c.member[2].flags |= RAFTBLK_MEMBER_WITNESS;
+	raftblk_config_set_alone(&c, 2, 1700000000);
+	raftblk_config_encode(&c, &d);
+	CHECK(!raftblk_config_decode(&read, &d) && !memcmp(&read, &c, sizeof(c)));
+	d.member[0].flags |= RAFTBLK_MEMBER_ALONE;
+	CHECK(raftblk_config_decode(&read, &d) == -EPROTO);
+	raftblk_config_set_alone(&c, 3, 1);
+	raftblk_config_encode(&c, &d);
+	CHECK(raftblk_config_decode(&read, &d) == -EPROTO);
+	raftblk_config_set_alone(&c, 1, 1);
+	raftblk_config_remove(&c, 1);
+	CHECK(!raftblk_config_alone_id(&c));
+}
