@@ -30,7 +30,7 @@ text { font: 12px sans-serif; fill: #1f2328 }
 .encrypted3 { color: #8250df }
 .cached3 { color: #116329 }
 .shards3 { color: #bf3989 }
-.pooled3 { color: #a40e26 }
+.pooled3, .witness2, .alone1 { color: #a40e26 }
 .md-wg { color: #6c4400 }
 .drbd { color: #d15704 }
 .drbd-thin { color: #1b7c83 }
@@ -45,7 +45,7 @@ text { fill: #f0f6fc }
 .encrypted3 { color: #c297ff }
 .cached3 { color: #56d4bc }
 .shards3 { color: #ff9bce }
-.pooled3 { color: #ff7b72 }
+.pooled3, .witness2, .alone1 { color: #ff7b72 }
 .md-wg { color: #b08a3e }
 .drbd { color: #ff9d4d }
 .drbd-thin { color: #7ee787 }

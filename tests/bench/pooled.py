@@ -30,6 +30,15 @@ class Raftblk3Pooled(OnThinPool, Raftblk3):
     def status(self, node: Node | None = None) -> dict:
         return (node or self.front).status(self.volume)
 
+    @property
+    def servers(self) -> list[Node]:
+        """The members that have data"""
+        return self.members
+
+    def role(self, node: Node) -> list[str]:
+        """What `join` is told about the machine."""
+        return []
+
     def make_node(self, node: Node) -> None:
         super().make_node(node)
         self.make_group(node)
@@ -45,7 +54,7 @@ class Raftblk3Pooled(OnThinPool, Raftblk3):
         token = first.raftblk('token', self.pool).out.strip()
         for node in self.members[1:]:
             node.raftblk('join', first.name, '--vg', self.group, '--addr', node.address,
-                         '--token', token, timeout=300)
+                         '--token', token, *self.role(node), timeout=300)
         self.everywhere(self.came_up)
         self.create_volume(2 * self.half())
         first.run(['blkdiscard', '-z', '-l', str(self.half()), self.device()], timeout=600)
@@ -54,7 +63,7 @@ class Raftblk3Pooled(OnThinPool, Raftblk3):
     def create_volume(self, size: int) -> None:
         self.front.raftblk('create', self.path(), '--size', str(size),
                            '--log-size', self.sizes['log'], *self.layout(), timeout=300)
-        for node in self.members:
+        for node in self.servers:
             node.raftblk('attach', self.path(), timeout=120)
 
     def fill(self, block: str, total: int, offset: int) -> None:

@@ -7,7 +7,8 @@ RATIOS = [('pooled3', 'drbd-thin'), ('pooled3', 'md'),
           ('encrypted3', 'md'), ('encrypted3', 'drbd'), ('cached3', 'md'),
           ('raftblk3', 'md'), ('encrypted3', 'md-wg'),
           ('shards3', 'encrypted3'), ('pooled3', 'encrypted3'), ('raftblk3', 'drbd'),
-          ('raftblk2', 'drbd'), ('raftblk3', 'bare'), ('drbd', 'bare')]
+          ('raftblk2', 'drbd'), ('raftblk3', 'bare'), ('drbd', 'bare'),
+          ('witness2', 'drbd-thin'), ('alone1', 'bare')]
 HEADINGS = {
     'rate': 'Speed (IOPS; sequential writes in MB/s; pgbench in transactions a second)',
     'healthy': 'Speed with one slow disk : speed without',
@@ -36,7 +37,7 @@ INSTRUCTIONS = {
 SHORT = {'raftblk3': 'raftblk/3', 'encrypted3': 'encrypted/3', 'raftblk2': 'raftblk/2',
          'cached3': 'cached/3', 'shards3': 'shards/3', 'md-wg': 'md/WireGuard',
          'pooled3': 'pooled/3', 'drbd': 'DRBD', 'drbd-thin': 'DRBD/thin', 'md': 'md',
-         'bare': 'bare'}
+         'bare': 'bare', 'witness2': 'witness/2', 'alone1': 'alone/1'}
 
 
 class Report:

@@ -18,7 +18,8 @@ LEFT_OUT = {'encrypted3': ('ssd-slow-own/randwrite-qd32', 'ssd-slow-follower/ran
                            'cloud-slow-own/write-fsync', 'cloud-slow-follower/write-fsync')}
 # Only these systems can run these workloads.
 ABLE = {rejoin.WORKLOAD: ('pooled3', 'encrypted3', 'raftblk3'),
-        **{one: ('pooled3', 'drbd-thin') for one in WORKLOADS.values() if one.needs}}
+        **{one: ('pooled3', 'drbd-thin', 'witness2')
+           for one in WORKLOADS.values() if one.needs}}
 
 
 class Row:

@@ -147,6 +147,7 @@ class Run:
         requests = self.least_requests(row) + 2 * self.workload.depth
         with clock.slowed(lab, row.slow[self.system.name], row.distance_ms), \
                 row.hardware.delays(lab, self.place):
+            self.system.slow_links()
             self.settle(row)
             with window:
                 time.sleep(row.seconds * (1 if self.workload.is_raw else 2))

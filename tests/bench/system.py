@@ -80,6 +80,9 @@ class System:
     def warm_up(self, device: str, size: str, offset: int) -> None:
         """After a start, do what the first minutes of use would do to the working area."""
 
+    def slow_links(self) -> None:
+        """Make links slower than those of the hardware, until the end of the window."""
+
     def tune(self, workload: Workload) -> None:
         """Set what its administrator would set for this workload."""
 

@@ -6,6 +6,7 @@ from md import Md, MdWireguard
 from pooled import Raftblk3Pooled
 from system import Bare
 from volumes import Raftblk2, Raftblk3, Raftblk3Cached, Raftblk3Encrypted, Raftblk3Sharded
+from witness import Raftblk1Witness, Raftblk2Witness
 
 SYSTEMS = [Raftblk3Pooled, DrbdThin, Raftblk3Encrypted, Raftblk3Cached, Raftblk3, Raftblk2,
-           Raftblk3Sharded, Drbd, Md, MdWireguard, Bare]
+           Raftblk3Sharded, Raftblk2Witness, Raftblk1Witness, Drbd, Md, MdWireguard, Bare]
