@@ -310,3 +310,26 @@ TEST(alone_config, "config: only one voter with data can be alone, and it keeps 
 	raftblk_config_remove(&c, 1);
 	CHECK(!raftblk_config_alone_id(&c));
 }
+
+REPLICA_TEST(rest_around_cut, "the witness hands over to the copy that a cut-off client reaches")
+{
+	struct raftblk_msg wish = {
+		.type = RAFTBLK_MSG_WISH, .from = RAFTBLK_MACHINE_IDS + 2,
+		.wish = { .kind = RAFTBLK_WISH_OPEN, .nonce = 7, .stalled = true },
+	};
+	struct raftblk_req *req;
+
+	start();
+	W1->lost_to = 1U << 2;
+	W2->lost_to = 1U << 1;
+	/* 2 lacks this write, so only the witness can be elected in place of 1. */
+	req = write_block(0);
+	pass(3000);
+	ended(req, 0);
+	raftblk_ini_close(&W1->rep.ini, now);
+	for (u32 i = 0; i < 400 && !raft_leads(&W2->rep.raft); i++) {
+		raftblk_receive_wish(&W3->rep, 0, &wish);
+		pass(50);
+	}
+	check(raft_leads(&W2->rep.raft) && W2->data[0] == 1);
+}

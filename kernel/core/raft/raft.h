@@ -336,6 +336,9 @@ const struct raftblk_config *raft_config_committed(const struct raft *r);
 /* Note that another member needs leadership, for example because it has the device open. */
 void raft_lead_wanted(struct raft *r, u64 now);
 
+/* Note that a writer reaches this follower, but not its leader. */
+void raft_leader_unreached(struct raft *r, u64 now);
+
 /**
  * raft_transfer() - transfer leadership to another voter
  *

@@ -123,6 +123,8 @@ void raft_promise_note(const struct raft *r, struct raft_peer *p, const struct r
 /* raft_stuck.c */
 void raft_patience_reset(struct raft *r);
 bool raft_lead_gives_up(struct raft *r, u64 now);
+/* The peers to which a witness does not hand over yet, by their slots. */
+u32 raft_passed_over(const struct raft *r, u64 now);
 /* Do the other members that spoke lately have a majority without this one? */
 bool raft_is_spare(const struct raft *r, u64 now);
 /* Return which members have asked for votes lately.  Bit i: the member whose id is i modulo 32. */

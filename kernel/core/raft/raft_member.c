@@ -285,7 +285,8 @@ const struct raft_peer *raft_furthest(const struct raft *r, u32 mask)
 
 u32 raft_successor(const struct raft *r, u64 now)
 {
-	const struct raft_peer *best = raft_furthest(r, raft_reachable(r, now));
+	u32 but = raft_is_witness(r) ? raft_passed_over(r, now) : 0;
+	const struct raft_peer *best = raft_furthest(r, raft_reachable(r, now) & ~but);
 
 	if (!best || raftblk_config_alone_id(&r->config))
 		return 0;

@@ -363,6 +363,7 @@ struct raft_recall {
  * @elected_in: how long it had to wait for the votes that made it leader
  * @aside_until: it gave up leadership, and gives others time to lead until then
  * @pause: how long that was, or 0 if it has led with success since
+ * @unreached: the last leader that a writer did not reach, as of @unreached_at
  */
 struct raft_stuck {
 	bool disk;
@@ -374,6 +375,8 @@ struct raft_stuck {
 	u64 elected_in;
 	u64 aside_until;
 	u64 pause;
+	u32 unreached;
+	u64 unreached_at;
 };
 
 /**

@@ -104,6 +104,26 @@ void raft_lead_wanted(struct raft *r, u64 now)
 	r->stuck.wanted_at = now;
 }
 
+void raft_leader_unreached(struct raft *r, u64 now)
+{
+	r->stuck.unreached = r->leader;
+	r->stuck.unreached_at = now;
+}
+
+/*
+ * A witness must not hand leadership straight back to the leader that has made way for a writer.
+ * The other members lack that leader's last entries, so they get an election time to fetch them.
+ */
+u32 raft_passed_over(const struct raft *r, u64 now)
+{
+	int slot = raftblk_config_find(&r->config, r->stuck.unreached);
+
+	if (!r->stuck.unreached || slot < 0 || now >= r->lead.since + r->params.election_ns ||
+	    now >= r->stuck.unreached_at + RAFT_PATIENCE_MIN * r->params.election_ns)
+		return 0;
+	return 1U << slot;
+}
+
 /* Has this leader nothing to do: no entry to commit, and no member that wants leadership? */
 static bool raft_lead_is_idle(const struct raft *r, u64 now)
 {

@@ -390,6 +390,8 @@ static bool owed_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg
 		raftblk_lend_tell(rep, m);
 		if (rep->now < rep->senders.until)
 			m->ack.caller = raftblk_caller(rep, ready);
+		if (m->ack.caller)
+			raft_leader_unreached(&rep->raft, rep->now);
 		return true;
 	}
 	for (i = 0; i < rep->raft.config.nr; i++)
