@@ -366,6 +366,21 @@ static void witness_lost_blocks(void)
 	blocks_rewrite(v);
 }
 
+/* The only witness is drained, and then loses a log.  The advice has to end the drain. */
+static void witness_drained_fails(void)
+{
+	struct replica *log;
+
+	begin_with_witness();
+	log = &N3->copy[create(2, "1,2")->nr];
+	run_for(SETTLE_MS);
+	drain(N1, N3);
+	log->spoilt = log->unusable = true;
+	module_stop(log);
+	run_for(SETTLE_MS);
+	verdict_follow();
+}
+
 /*
  * A volume goes from three copies to two, and gets its witness before the third copy has left.
  * Then one of the other two dies.  The witness does not make up for it, so the third copy stays.
@@ -457,7 +472,7 @@ const struct directed directed_tests[] = {
 	DIRECTED(witness_outlasts_copy), DIRECTED(witness_forgotten),
 	DIRECTED(witness_former_voter), DIRECTED(witness_lost_blocks),
 	DIRECTED(witness_is_no_copy), DIRECTED(witness_lingers), DIRECTED(witness_wrapped),
-	DIRECTED(witness_outrun),
+	DIRECTED(witness_outrun), DIRECTED(witness_drained_fails),
 	{ NULL },
 };
 

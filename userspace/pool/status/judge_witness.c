@@ -79,7 +79,8 @@ void judge_witness(struct finding *f)
 
 	if (!volume_needs_witness(v) || (stands && state == PLACE_LEADERLESS))
 		return;
-	if (state == PLACE_GOOD && catalog_is_drained(f->pool->catalog, p->machine))
+	/* A drained machine makes no new log, so only a move or an undrain mends one that failed. */
+	if (p && state != PLACE_AWAY && catalog_is_drained(f->pool->catalog, p->machine))
 		judge_drained(f, p->machine);
 	if (state == PLACE_GOOD)
 		return;
