@@ -111,6 +111,7 @@ u32 pairs_print(const struct counters *sum);
 	X(verify_seeds) X(verifies) X(verified) X(hashes) X(flips) X(flips_found) X(mended) \
 	X(scrubs) X(metadata_rotten) X(metadata_mended) \
 	X(majorities_wiped) X(verdicts) X(verdicts_tried) X(verdicts_tried_degraded) \
+	X(verdicts_left) \
 	X(recall_seeds) X(set_backs) X(resumed) X(older_disks) X(copies) X(superseded) \
 	X(blank_disks) X(impostors) X(refused) X(blank_joins) X(blank_replaces) \
 	X(upgrade_seeds) X(upgrades) X(upgrades_refused) X(marks) X(modules_back) X(disks_too_new) \
@@ -142,6 +143,7 @@ u32 pairs_print(const struct counters *sum);
 
 /* Counters that may stay at 0 over any number of seeds.  Most need an option. */
 #define SIM_COUNTERS_OPTIONAL \
+	"verdicts_left " \
 	"map_vague attaches requests_to_copies requests_of_bare requests_shut_out pool_wakes " \
 	"log_pauses log_pauses_quiet log_pauses_expired calm_writes_paused snapshots_asked " \
 	"snapshots_made snapshots_of_two images_counted images_refused clones_of_one " \

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Check the verdict of 'raftblk status'.  If a machine says that N members may fail, cut the power
- * of N members.  The volume has to go on.
+ * of N members.  The volume has to go on.  So it has if a machine says that it may go down itself.
  *
  * No new fault comes meanwhile, but nothing is mended either, and some faults are added that stay.
  * The verdict first gets the time that it needs to notice them.
@@ -112,7 +112,8 @@ static void group_facts(const struct node *n, struct raftblk_group_facts *f)
 	}
 }
 
-static struct raftblk_verdict verdict_of(struct node *n)
+/* @may_go: the answer of 'raftblk down --dry-run' */
+static struct raftblk_verdict verdict_of(struct node *n, bool *may_go)
 {
 	struct raftblk_outside_facts o = { .client = n->is_client, .shards = sim.set.shards };
 	struct raftblk_facts f = { .quorum = true, .nr = machines_of(n)->nr };
@@ -127,47 +128,54 @@ static struct raftblk_verdict verdict_of(struct node *n)
 	for_each_shard(g)
 		group_facts(initiator_at(g, n->slot), &o.group[g]);
 	raftblk_judge_volume(&f, &o, &v);
+	*may_go = raftblk_verdict_spares_self(&f, &v) && raftblk_facts_self(&f) && f.quorum;
 	return v.whole;
 }
 
-/* Return a machine that says that members may fail, or NULL. */
+/* Return a machine that says that members may fail, or else that it may go itself, or NULL. */
 static struct node *find_promise(struct raftblk_verdict *v)
 {
 	u32 i, nr = sim.set.nodes + sim.set.clients, first = rnd(nr);
+	struct node *leaver = NULL;
+	bool may_go;
 
 	for (i = 0; i < nr; i++) {
 		struct node *n = &node[(first + i) % nr];
 
 		if (!n->up || n->stopping || n->paused)
 			continue;
-		*v = verdict_of(n);
+		*v = verdict_of(n, &may_go);
 		trace("node %u: its verdict has cause %u, and %u may fail", n->id, v->cause, v->spare);
 		if (v->spare)
 			return n;
+		if (may_go)
+			leaver = n;
 	}
-	return NULL;
+	if (leaver)
+		*v = verdict_of(leaver, &may_go);
+	return leaver;
 }
 
-static void kill_some(u32 nr)
+static void kill_one(struct node *n)
 {
-	struct node *n;
-
-	while (nr--) {
-		n = chance(600) && the_leader() ? the_leader() : random_node(true);
-		trace("node %u may fail, and does", n->id);
-		node_power_cut(n);
-		n->left_out = true;
-	}
+	trace("node %u may fail, and does", n->id);
+	node_power_cut(n);
+	n->left_out = true;
 }
 
-static void must_go_on(const struct node *judge, const struct raftblk_verdict *v)
+static void must_go_on(struct node *judge, const struct raftblk_verdict *v)
 {
 	const struct raftblk_config config = *machines_of(judge);
 	u64 until = sim.now + BOUND;
 	bool well[SIM_MACHINES] = {};
 	struct node *n;
 
-	kill_some(v->spare);
+	for (u32 i = 0; i < v->spare; i++)
+		kill_one(chance(600) && the_leader() ? the_leader() : random_node(true));
+	if (!v->spare) {
+		COUNT(verdicts_left);
+		kill_one(judge);
+	}
 	for_each_node(n) {
 		int slot = raftblk_config_find(&config, n->id);
 
@@ -192,7 +200,7 @@ static void must_go_on(const struct node *judge, const struct raftblk_verdict *v
 bool verdict_run(void)
 {
 	struct raftblk_verdict v;
-	const struct node *judge;
+	struct node *judge;
 	u32 nr;
 
 	if (!may_judge())

@@ -7,7 +7,7 @@ export TZ=UTC
 
 # judged NAME STATEMENTS WANTED [NODE [replaced]]: what is said after some Python on v, a volume with the
 # members n1 (this machine, the leader), n2 and n3.  It is half past noon.  NODE: of its removal or
-# replacement; "down": whether it needs this machine.
+# replacement; "down": whether it needs this machine; "reboot": whether this machine may go.
 judged()
 {
 	python3 - "$2" > "$TMP/judge.json" <<'PY'
@@ -244,6 +244,20 @@ judged "going down, and nobody has the volume open" "del m[2]; v['owner'] = 0" "
 judged "going down, and a lock is held" \
 	"del m[2]; v['owner'] = 0; v['locks'] = [{'name': 'job', 'node_id': 2, 'token': 9}]" needed down
 judged "a learner going down" "m[0]['flags'] = []; del m[2]" "not needed" down
+
+# What 'raftblk down --dry-run' says.  Nobody has the volume open.
+may_go() { judged "a reboot: $1" "v['owner'] = 0; $2" "$3" reboot; }
+may_go "all are well" "" yes
+may_go "one is away" "m[2]['away'] = MINUTE" no
+may_go "one catches up" "m[2]['incomplete'] = True" no
+may_go "this one catches up" "m[0]['incomplete'] = True; v['leader'] = 2" yes
+may_go "the only member" "del m[1:]" no
+may_go "the only copy, and two witnesses" "m[1:] = [witness(2), witness(3)]" no
+may_go "two copies and a witness" "m[2] = witness(3)" yes
+may_go "the other copy has no vote yet" "m[1:] = [witness(2), witness(3), learner(4)]" no
+may_go "there is no leader" "v['quorum'] = False" no
+may_go "one of five is away" "m += [member(4), member(5, away=MINUTE)]" yes
+may_go "its disk has failed" "v['fault'] = -5; v['quorum'] = False" yes
 
 # What the volume loses without n3, and without its vote.
 STOPS="After this, one more failure can stop 'vol0'."

@@ -248,10 +248,12 @@ static int detach_pooled(struct target *t, const struct args *a)
 	return ret;
 }
 
+static const struct opt detach_opts[] = { OPT_DEF_DOWN, OPT_END };
+
 const struct verb detach_verb = {
 	.name = "detach", .args = "NAME|POOL/NAME", .min = 1, .max = 1,
 	.summary = "stop using a volume of a pool, or being a client",
-	.opts = down_opts, .pools = POOLS_BY_NAME,
+	.opts = detach_opts, .pools = POOLS_BY_NAME,
 	.on = { [TARGET_OTHER] = detach_client, [TARGET_POOLED] = detach_pooled },
 	.help =
 	"For a volume in a pool, this removes the device. This machine keeps its copy.\n"

@@ -7,11 +7,13 @@
 
 #include "../cluster/attached.h"
 #include "../disk/home.h"
+#include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../module/nl.h"
 #include "../module/volume.h"
 #include "../pool/admin/admin.h"
 #include "args.h"
+#include "down_dry.h"
 #include "parse.h"
 #include "verbs.h"
 
@@ -67,15 +69,53 @@ static struct nl_volume *find_volume(struct target *t, bool unit, int *ret)
 static int run_down(struct target *t, const struct args *a)
 {
 	int ret = target_connect(t, false);
-	struct nl_volume *vol __put = ret ? NULL : find_volume(t, a->opt[OPT_UNMOUNT], &ret);
+	struct nl_volume *vol __put = NULL;
+	u32 wait_ms = 0;
 
-	return vol ? down_with_units(t->nl, vol, parse_down_mode(a)) : ret;
+	if (!ret && t->name)
+		vol = find_volume(t, a->opt[OPT_UNMOUNT], &ret);
+	if (ret || (t->name && !vol))
+		return ret;
+	if (!a->opt[OPT_DRY_RUN])
+		return down_with_units(t->nl, vol, parse_down_mode(a));
+	if (vol && vol->has.pool)
+		return fail(EXIT_USAGE, "%s is a volume in a pool, and goes down only with the pool; "
+			    "name the pool '%s'", vol->name, vol->pool);
+	if (a->opt[OPT_WAIT])
+		parse_ms(a->opt[OPT_WAIT], &wait_ms);
+	return down_dry_run(t->nl, vol ? vol->name : NULL, wait_ms);
 }
+
+static int check_down(const struct args *a)
+{
+	u32 ms;
+
+	if (a->opt[OPT_DRY_RUN] && parse_down_mode(a) != DOWN_IF_UNUSED)
+		return fail(EXIT_USAGE, "--dry-run goes with neither --force nor --unmount");
+	if (a->opt[OPT_WAIT] && !a->opt[OPT_DRY_RUN])
+		return fail(EXIT_USAGE, "--wait needs --dry-run");
+	if (a->opt[OPT_WAIT] && parse_ms(a->opt[OPT_WAIT], &ms))
+		return fail(EXIT_USAGE, "--wait '%s': a time looks like 30s or 10min",
+			    a->opt[OPT_WAIT]);
+	return EXIT_OK;
+}
+
+static int missing_name(const struct args *a)
+{
+	return a->opt[OPT_DRY_RUN] || a->opt[OPT_WAIT] ? -1 : args_first_missing(a);
+}
+
+static const struct opt down_opts[] = {
+	OPT_DEF_DOWN,
+	{ OPT_DRY_RUN, "dry-run", NULL, "only say whether this machine may go down", FOR_ALL },
+	{ OPT_WAIT, "wait", "TIME", "with --dry-run: wait this long for a yes", FOR_ALL },
+	OPT_END
+};
 
 const struct verb down_verb = {
 	.name = "down", .args = "[NAME|DEV]", .min = 0, .max = 1,
 	.summary = "take a volume down on this machine",
-	.opts = down_opts, .on = { run_down }, .unnamed = args_first_missing,
+	.opts = down_opts, .on = { run_down }, .unnamed = missing_name, .check = check_down,
 	.any_module = true,
 	.help =
 	"If the other members have a majority, they go on, and one of them leads. DEV is\n"
@@ -93,5 +133,10 @@ const struct verb down_verb = {
 	"use until it answers, and so does the module. Even with --force, a read from that\n"
 	"disk goes on waiting, because the disk may still write to the reader's memory.\n"
 	"\n"
-	"A member that leads hands leadership over first.",
+	"A member that leads hands leadership over first.\n"
+	"\n"
+	"--dry-run exits with 0 if each volume, open or not, keeps a majority of members that\n"
+	"have caught up. It exits with 1 otherwise, or if the newest kernel has no module.\n"
+	"Without a name, it asks for all that is up. It reserves nothing, so ask on one\n"
+	"machine at a time.",
 };

@@ -8,14 +8,6 @@
 #include "../module/pooled.h"
 #include "parse.h"
 
-const struct opt down_opts[] = {
-	{ OPT_UNMOUNT, "unmount", NULL,
-	  "unmount the volume first; programs that use it have 10 s to end", FOR_ALL },
-	{ OPT_FORCE, "force", NULL,
-	  "go on even if the volume is in use; unfinished I/O on this machine fails", FOR_ALL },
-	OPT_END
-};
-
 enum down_mode parse_down_mode(const struct args *a)
 {
 	return a->opt[OPT_FORCE] ? DOWN_FORCE : a->opt[OPT_UNMOUNT] ? DOWN_UNMOUNT : DOWN_IF_UNUSED;

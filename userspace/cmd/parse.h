@@ -15,7 +15,11 @@ int parse_snapshot(const char *text, char pool[RAFTBLK_NAME_LEN], struct pool_sn
 int parse_snapshot_in(const struct pool *p, const char *text, struct pool_snapshot *snap);
 
 /* The options of down and detach */
-extern const struct opt down_opts[];
+#define OPT_DEF_DOWN \
+	{ OPT_UNMOUNT, "unmount", NULL, \
+	  "unmount the volume first; programs that use it have 10 s to end", FOR_ALL }, \
+	{ OPT_FORCE, "force", NULL, \
+	  "go on even if the volume is in use; unfinished I/O on this machine fails", FOR_ALL }
 enum down_mode parse_down_mode(const struct args *a);
 
 #endif /* RAFTBLK_TOOL_PARSE_H */

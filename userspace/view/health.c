@@ -111,6 +111,14 @@ bool health_needs_vote(struct nl_volume *vol)
 					  member_beside(vol, member_holder(vol, 0)));
 }
 
+bool health_spares_self(struct nl_volume *vol)
+{
+	struct view v;
+
+	view_init(&v, vol, 0);
+	return raftblk_verdict_spares_self(&v.facts, &v.verdict);
+}
+
 static void state_unfit(struct view *v)
 {
 	for_each_in(i, raftblk_facts_all(&v->facts) & ~raftblk_facts_fit(&v->facts)) {

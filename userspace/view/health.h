@@ -36,6 +36,9 @@ bool health_needs_vote(struct nl_volume *vol);
 /* The same, but only if that is because others are missing.  Then say which ones. */
 bool health_needs_self(struct nl_volume *vol, char why[HEALTH_TEXT]);
 
+/* See raftblk_verdict_spares_self(). */
+bool health_spares_self(struct nl_volume *vol);
+
 /*
  * A member is about to lose its vote, and with @copy its data too.  If one more failure would then
  * stop the volume, if a single copy would be left, or if it may have blocks that are missing here,

@@ -107,3 +107,21 @@ bool raftblk_verdict_needs_self(const struct raftblk_facts *f,
 	return (lock || (!v->shards && writer)) && !raftblk_facts_spare(f, fit, 0) &&
 	       self & fit & raftblk_facts_flagged(f, RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW);
 }
+
+bool raftblk_verdict_spares_self(const struct raftblk_facts *f,
+				 const struct raftblk_volume_verdict *v)
+{
+	u32 self = raftblk_facts_self(f), left = v->root.sound & ~self;
+	u32 copies = raftblk_facts_flagged(f, RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW) &
+		     ~raftblk_facts_flagged(f, RAFTBLK_MEMBER_WITNESS);
+
+	/* The volume does without this machine already. */
+	if (!self || (!v->shards && !raftblk_copy_is(f->own, RAFTBLK_IS_RUNNING)))
+		return true;
+	if (!f->quorum || v->whole.grade == RAFTBLK_GRADE_STOPPED ||
+	    self & raftblk_facts_flagged(f, RAFTBLK_MEMBER_ALONE))
+		return false;
+	if (v->shards)
+		return margin(f, v, left, ~v->away & ~self) >= 0;
+	return raftblk_facts_margin(f, left, 0) >= 0 && left & copies;
+}

@@ -44,4 +44,8 @@ void raftblk_judge_volume(const struct raftblk_facts *f, const struct raftblk_ou
 bool raftblk_verdict_needs_self(const struct raftblk_facts *f,
 				const struct raftblk_volume_verdict *v, bool writer, bool lock);
 
+/* Is it certain that the volume goes on without this member, whether it is in use or not? */
+bool raftblk_verdict_spares_self(const struct raftblk_facts *f,
+				 const struct raftblk_volume_verdict *v);
+
 #endif /* RAFTBLK_VERDICT_VOLUME_H */

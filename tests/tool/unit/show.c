@@ -217,7 +217,7 @@ int show_node(const char *path, const char *kinds, const char *text)
 }
 
 /*
- * @without: the node id of a member that is to be removed, or "down" for this one
+ * @without: the node id of a member that is to be removed, or "down" or "reboot" for this one
  * @replaced: another machine takes its place
  */
 int judge(const char *path, const char *without, bool replaced)
@@ -228,6 +228,10 @@ int judge(const char *path, const char *without, bool replaced)
 	list_for_each(vol, load(path, false)) {
 		if (without && !strcmp(without, "down")) {
 			puts(health_needs_vote(vol) ? "needed" : "not needed");
+			continue;
+		}
+		if (without && !strcmp(without, "reboot")) {
+			puts(health_spares_self(vol) ? "yes" : "no");
 			continue;
 		}
 		if (replaced) {
