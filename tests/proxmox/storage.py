@@ -13,7 +13,8 @@ ID_FIRST = ('status list_images alloc_image free_image activate_volume deactivat
             'create_base activate_storage deactivate_storage on_add_hook').split()
 CONFIG_FIRST = ('volume_size_info volume_resize volume_snapshot volume_snapshot_delete '
                 'volume_rollback_is_possible volume_snapshot_rollback clone_image '
-                'rename_volume').split()
+                'rename_volume volume_export_formats volume_import_formats volume_export '
+                'volume_import').split()
 DAEMON = 'perl -T -I {0}/usr/share/perl5 {0}/daemon'
 
 
@@ -35,7 +36,7 @@ class Storage:
     def __init__(self, exchange, **variables):
         self.exchange, self.variables = exchange, variables
         self.config = {'type': 'raftblk', 'pool': 'tank'}
-        self.warnings = []
+        self.warnings, self.task_warnings = [], []
 
     def call(self, method, *arguments, scalar=True, migrated_from=None):
         environment = {'PVE_MIGRATED_FROM': migrated_from} if migrated_from else {}
@@ -43,6 +44,7 @@ class Storage:
             'method': method, 'arguments': arguments, 'environment': environment,
             'variables': self.variables, 'scalar': scalar}) + '\n'))
         self.warnings += answer['warnings']
+        self.task_warnings += answer['task_warnings']
         if 'error' in answer:
             assert answer['error'].endswith('\n') and ' line ' not in answer['error'], answer
             raise Died(answer['error'])

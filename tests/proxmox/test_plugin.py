@@ -2,12 +2,15 @@
 """The real plugin under perl -T, with stand-ins for Proxmox and for the tool."""
 
 import os
+import pathlib
+import struct
 import subprocess
 import tempfile
+import threading
 import unittest
 
 from fake_state import FakeState
-from storage import DAEMON, HERE, ID, Storage, dies, install
+from storage import DAEMON, HERE, ID, TOP, Storage, dies, install
 
 MIB = 1 << 20
 DISK = 'vm-100-disk-0'
@@ -28,7 +31,7 @@ class Plugin(FakeState, unittest.TestCase):
         self.store({'volumes': {}, 'devices': {}, 'machines': [*map(machine, (1, 2, 3))],
                     'others': [], 'majority': True, 'damaged': 0, 'reach': 3, 'fails': [],
                     'done': []})
-        daemon = self.enterContext(subprocess.Popen(
+        daemon = self.daemon = self.enterContext(subprocess.Popen(
             DAEMON.format(self.home).split(), text=True, bufsize=1, stdin=subprocess.PIPE,
             stdout=subprocess.PIPE))
         self.pve = Storage(lambda line: daemon.stdin.write(line) and daemon.stdout.readline(),
@@ -39,6 +42,13 @@ class Plugin(FakeState, unittest.TestCase):
     def fails(self, words, cause, acts=False):
         with self.changed() as state:
             state['fails'].append([words, cause, acts])
+
+    def runs_on_n2(self) -> None:
+        with self.changed() as state:
+            state['volumes'][DISK]['attached'] = [2]
+
+    def warned(self, words: str) -> None:
+        self.assertIn(words, self.pve.warnings.pop())
 
     def has(self, **snapshots):
         """The pool has these volumes, with these snapshots, and none is shared."""
@@ -113,8 +123,12 @@ class Plugin(FakeState, unittest.TestCase):
                 state.update(change)
             dies('cannot list', self.pve.list_images)
         self.assertEqual(self.pve.status(scalar=False), [0, 0, 0, 0])
+        self.warned('no majority')
         self.pve.config['pool'] = 'other'
         self.assertEqual(self.pve.status(scalar=False), [0, 0, 0, 0])
+        self.warned("'other' is inactive: it is not up on this node")
+        self.pve.on_add_hook()
+        self.warned("'other' is inactive: it is not up on this node")
 
     def test_lists_and_sizes(self):
         other = self.pve.alloc_image(101, 'raw', '', 4097.5)
@@ -180,6 +194,7 @@ class Plugin(FakeState, unittest.TestCase):
             ], wanted.split())
 
     def test_a_disk_is_shared_only_during_a_migration(self):
+        self.runs_on_n2()
         for end in self.pve.deactivate_volume, self.pve.activate_volume:
             self.pve.activate_volume(DISK, migrated_from='n2')
             self.assertTrue(self.state['volumes'][DISK]['shared'])
@@ -189,15 +204,129 @@ class Plugin(FakeState, unittest.TestCase):
             self.has(vm_100_disk_0=[])
 
     def test_sharing_ends_when_the_second_writer_has_gone(self):
+        self.runs_on_n2()
         self.pve.activate_volume(DISK, migrated_from='n2')
         self.fails(f'set tank/{DISK} shared=no', 'in-use')
         self.pve.deactivate_volume(DISK)
         self.has(vm_100_disk_0=[])
 
     def test_a_failed_activation_leaves_nothing_shared(self):
+        self.runs_on_n2()
         self.fails(f'set tank/{DISK} shared=yes', 'timed-out', acts=True)
         dies('timed-out', self.pve.activate_volume, DISK, migrated_from='n2')
         self.has(vm_100_disk_0=[])
+
+    def test_a_disk_that_a_migration_has_allocated_is_not_shared(self) -> None:
+        with self.changed() as state:
+            state['volumes'][DISK]['attached'] = [1]
+        self.pve.activate_volume(DISK, migrated_from='n2')
+        self.has(vm_100_disk_0=[])
+
+    def test_an_activation_waits_for_the_majority_of_its_disk(self) -> None:
+        self.pve.activate_volume(DISK)
+        for cause in 'no-leader', 'timed-out', 'unreachable':
+            self.fails(f'set tank/{DISK} shared=no', cause)
+        self.pve.activate_volume(DISK)
+        self.assertEqual(self.state['fails'], [])
+        self.pve.variables['patience'] = 0
+        self.fails(f'set tank/{DISK} shared=no', 'no-leader')
+        dies('no-leader', self.pve.activate_volume, DISK)
+
+    def test_the_warnings_of_the_tool_reach_the_task(self) -> None:
+        self.runs_on_n2()
+        with self.changed() as state:
+            state['says'] = {verb: f'{verb} warns\n' for verb in ('create', 'resize', 'set')}
+        self.pve.alloc_image(101, 'raw', None, 8192)
+        self.pve.volume_resize(DISK, 16 * MIB)
+        self.pve.activate_volume(DISK, migrated_from='n2')
+        with self.changed() as state:
+            state['says'] = {'snapshot': 'snapshot warns\n'}
+        self.pve.volume_snapshot(DISK, 'a')
+        self.assertEqual(self.pve.task_warnings,
+                         [f'raftblk: {verb} warns' for verb in ('create', 'resize', 'snapshot')])
+
+    def test_a_disk_that_lacks_a_copy_does_not_begin_to_grow(self) -> None:
+        with self.changed() as state:
+            state['volumes'][DISK]['good_copies'] = 2
+        dies('keeps its size', self.pve.volume_resize, DISK, 16 * MIB)
+        self.assertEqual(self.state['volumes'][DISK]['size'], 8 * MIB)
+
+    def test_a_snapshot_that_could_not_be_rolled_back_fails(self) -> None:
+        with self.changed() as state:
+            state['takers'] = [1]
+        dies('could not be rolled back', self.pve.volume_snapshot, DISK, 'a')
+        self.pve.volume_snapshot(DISK, 'vzdump')
+        self.has(vm_100_disk_0=['vzdump'])
+
+    def test_a_rename_names_what_a_stopped_task_has_left(self) -> None:
+        with self.changed() as state:
+            state['volumes']['base-100-disk-0'] = {**state['volumes'][DISK],
+                                                   'name': 'base-100-disk-0'}
+        dies("'pvesm free vms:base-100-disk-0'", self.pve.create_base, DISK)
+        self.pve.free_image('base-100-disk-0')
+        self.assertEqual(self.pve.create_base(DISK), 'base-100-disk-0')
+
+    def stream(self, mode: str) -> dict:
+        return {'open': [mode, f'{self.home}/stream']}
+
+    def imports(self, name: str, may_rename: bool = False) -> str:
+        return self.pve.volume_import(self.stream('<'), name, 'raw+size', None, None, 0,
+                                      int(may_rename))
+
+    def test_a_disk_goes_out_and_in_as_a_stream(self) -> None:
+        home, data = pathlib.Path(self.home), os.urandom(MIB) + bytes(2 * MIB) + os.urandom(512)
+        self.pve.activate_volume(DISK)
+        (home / DISK).write_bytes(data)
+        self.pve.volume_export(self.stream('>'), DISK, 'raw+size', None, None, 0)
+        self.assertEqual((home / 'stream').read_bytes(), struct.pack('<Q', len(data)) + data)
+        dies('pvesm free', self.imports, DISK)
+        for wanted, gets in (('vm-101-disk-0', 'vm-101-disk-0'), (DISK, 'vm-100-disk-1'),
+                             ('base-102-disk-0', 'base-102-disk-0'),
+                             ('base-102-disk-0', 'base-102-disk-1')):
+            self.assertEqual(self.imports(wanted, may_rename=True), f'{ID}:{gets}')
+            self.assertEqual((home / gets).read_bytes(), data)
+            self.assertLess((home / gets).stat().st_blocks * 512, 2 * MIB)
+
+    def test_a_stream_has_no_snapshots(self) -> None:
+        for formats in self.pve.volume_export_formats, self.pve.volume_import_formats:
+            self.assertEqual(formats(DISK, 'a', None, 0, scalar=False), ['raw+size'])
+            self.assertEqual(formats(DISK, 'b', 'a', 0, scalar=False), [])
+            self.assertEqual(formats(DISK, None, None, 1, scalar=False), [])
+        dies('has to be raw+size', self.pve.volume_export, self.stream('>'), DISK, 'zfs')
+        dies('cannot carry', self.pve.volume_export, self.stream('>'), DISK, 'raw+size', None,
+             None, 1)
+
+    def test_an_import_that_fails_leaves_nothing(self) -> None:
+        for stream in b'', b'short', struct.pack('<Q', 4 * MIB) + b'x' * MIB:
+            pathlib.Path(self.home, 'stream').write_bytes(stream)
+            dies('ends too early', self.imports, 'vm-101-disk-0')
+        dies('unable to parse', self.imports, 'vm-101-$(x)')
+        self.has(vm_100_disk_0=[])
+
+    def test_an_import_that_is_stopped_leaves_nothing(self) -> None:
+        os.mkfifo(f'{self.home}/stream')
+
+        def send_and_stop() -> None:
+            with open(f'{self.home}/stream', 'wb', buffering=0) as pipe:
+                pipe.write(struct.pack('<Q', 8 * MIB) + b'x' * 2 * MIB)
+                self.daemon.terminate()
+        threading.Thread(target=send_and_stop, daemon=True).start()
+        dies('was stopped', self.imports, 'vm-101-disk-0')
+        self.has(vm_100_disk_0=[])
+
+    def test_the_package_stays_while_the_cluster_has_a_storage(self) -> None:
+        home = pathlib.Path(self.home)
+        (home / 'usr/share/raftblk-proxmox/lvm-filter').write_text('#!/bin/sh\necho filter "$@"\n')
+        (home / 'etc/pve').mkdir(parents=True)
+        for text, action, said in (('raftblk: vms\n\tpool tank\n', 'remove', 'pvesm remove vms'),
+                                   ('raftblk: vms\n', 'upgrade', ''),
+                                   ('dir: raftblk\n', 'remove', 'filter remove')):
+            (home / 'etc/pve/storage.cfg').write_text(text)
+            ran = subprocess.run(['sh', f'{TOP}/debian/raftblk-proxmox.prerm', action], text=True,
+                                 env={**os.environ, 'DPKG_ROOT': self.home}, capture_output=True,
+                                 check=False)
+            self.assertIn(said, ran.stdout + ran.stderr)
+            self.assertEqual(bool(ran.returncode), 'pvesm' in said)
 
     def test_only_a_node_without_a_copy_detaches(self):
         self.pve.deactivate_volume(DISK)

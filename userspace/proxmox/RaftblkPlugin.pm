@@ -9,17 +9,19 @@ use warnings;
 
 use base qw(PVE::Storage::Plugin);
 
-use Fcntl qw(O_EXCL O_RDWR);
+use Fcntl qw(O_EXCL O_RDONLY O_RDWR);
 use List::Util qw(any first min sum0);
 use Time::HiRes ();
 
 use Raftblk::Names ();
 use Raftblk::Pool ();
+use Raftblk::Stream ();
 
 our $DEVICES = '/dev/raftblk';
 our $PATIENCE_SECONDS = 60;
 
 my $NEWEST_API = 15;
+my $STREAM = 'raw+size';
 my $BLOCK = 4096;
 my $SMALLEST = 4 << 20;
 my $COPIES = 3;           # the default of a tool that reports none
@@ -134,6 +136,12 @@ sub _finally {
 sub activate_storage   { return 1 }
 sub deactivate_storage { return 1 }
 
+sub _warn_inactive {
+    my ($name, $why) = @_;
+    warn "raftblk: the pool '$name' is inactive: $why\n";
+    return;
+}
+
 sub on_add_hook {
     my ($class, $storeid, $scfg) = @_;
     my $name = _pool($scfg)->name();
@@ -143,6 +151,9 @@ sub on_add_hook {
         die "raftblk: the storage '$other' has the pool '$name' already, and each disk would "
             . "appear in both\n" if $cfg->{type} eq type() && $cfg->{pool} eq $name;
     }
+    # Other nodes may have the pool, so this is no reason to refuse.
+    my $why = eval { _pool($scfg)->try_catalog()->{why} // q{} } // $@ =~ s/\n\z//rx;
+    _warn_inactive($name, $why) if $why;
     return;
 }
 
@@ -174,7 +185,10 @@ sub _room {
 sub status {
     my ($class, $storeid, $scfg) = @_;
     my $catalog = _pool($scfg)->try_catalog();
-    return (0, 0, 0, 0) if !$catalog->{machines};
+    if (!$catalog->{machines}) {
+        _warn_inactive($scfg->{pool}, $catalog->{why});
+        return (0, 0, 0, 0);
+    }
     my $copies = _copies($scfg) // $catalog->{default_copies} // $COPIES;
     my $room = (first { $_->{copies} == $copies } @{ $catalog->{room} })
         // _room($copies, $catalog->{machines});
@@ -236,11 +250,18 @@ sub _create {
     while (1) {
         my $next = $name || Raftblk::Names::free_disk($vmid, @taken);
         my $result = Raftblk::Pool::attempt('create', $pool->id($next), @options);
+        Raftblk::Pool::pass_on_warning($result);
         return $next if !$result->{cause};
         Raftblk::Pool::output_of($result, $name ? () : 'exists');
         push @taken, $next;
     }
     return;
+}
+
+sub _create_blank {
+    my ($scfg, $vmid, $name, $bytes) = @_;
+    return _create(_pool($scfg), $vmid, $name, '--size', _volume_bytes($bytes),
+        '--block-size', 512, _copies_option(_copies($scfg)));
 }
 
 sub alloc_image {
@@ -250,11 +271,8 @@ sub alloc_image {
     # Proxmox may have divided bytes by 1024.
     my ($whole, $fraction) = $kib =~ /\A([0-9]{1,15})([.][0-9]+)?\z/x
         or die "raftblk: '$kib' is no size in KiB\n";
-    return _create(
-        _pool($scfg), $vmid, $volname && _new_disk($volname, $vmid),
-        '--size', _volume_bytes(($whole + ($fraction && $fraction > 0 ? 1 : 0)) * 1024),
-        '--block-size', 512, _copies_option(_copies($scfg)),
-    );
+    return _create_blank($scfg, $vmid, $volname && _new_disk($volname, $vmid),
+        ($whole + ($fraction && $fraction > 0 ? 1 : 0)) * 1024);
 }
 
 sub _delete_views {
@@ -280,7 +298,14 @@ sub volume_resize {
     my ($class, $scfg, $storeid, $volname, $bytes, $running, $snap) = @_;
     die "raftblk: a snapshot cannot be resized\n" if $snap;
     my ($pool, $name, $size) = (_pool($scfg), _disk($volname), _volume_bytes($bytes));
-    Raftblk::Pool::run('resize', $pool->id($name), $size) if $size != $pool->volume($name)->{size};
+    my $volume = $pool->volume($name);
+    if ($size != $volume->{size}) {
+        # The pool would finish the growth later, but Proxmox takes an error for no change.
+        die "raftblk: $name keeps its size, because only $volume->{good_copies} of its "
+            . "$volume->{copies} copies work; see 'raftblk status @{[ $pool->name() ]}'\n"
+            if $volume->{good_copies} < $volume->{copies};
+        Raftblk::Pool::run_and_warn('resize', $pool->id($name), $size);
+    }
     # QEMU looks at the device next.
     _await(sub { (($pool->device($name) // return 1)->{size}) >= $size })
         or die "raftblk: $name has grown, but not its device on this node yet\n";
@@ -316,6 +341,25 @@ sub _unshare {
     return Raftblk::Pool::attempt('set', $pool->id($name), 'shared=no');
 }
 
+# A device is there from the boot on, but after a power cut its majority may come later.
+sub _await_unshare {
+    my ($pool, $name) = @_;
+    my $result;
+    _await(sub {
+        $result = _unshare($pool, $name);
+        return ($result->{cause} // q{}) !~ /\A(?:no-leader|timed-out|unreachable)\z/x;
+    });
+    return Raftblk::Pool::output_of($result);
+}
+
+# A disk that a migration has just allocated here has no writer on the source.
+sub _may_have_writer_elsewhere {
+    my ($pool, $name) = @_;
+    my $catalog = $pool->try_catalog();
+    my $volume = $catalog->{volumes} && $pool->find_volume($name, $catalog);
+    return !$volume || $volume->{is_elsewhere};
+}
+
 sub activate_volume {
     my ($class, $storeid, $scfg, $volname, $snap) = @_;
     my ($pool, $name) = (_pool($scfg), _disk($volname));
@@ -324,9 +368,9 @@ sub activate_volume {
         return 1;
     }
     _attach($pool, $name);
-    if (!$ENV{PVE_MIGRATED_FROM}) {
+    if (!$ENV{PVE_MIGRATED_FROM} || !_may_have_writer_elsewhere($pool, $name)) {
         # This node's status may be old, so always ask the leader.
-        Raftblk::Pool::output_of(_unshare($pool, $name));
+        _await_unshare($pool, $name);
         return 1;
     }
     # The QEMU of a migration's target opens the disk for writing while the source still runs.
@@ -382,14 +426,32 @@ sub _check_unused {
 # A container's backup mounts the snapshot without its journal.
 sub volume_snapshot_needs_fsfreeze { return 1 }
 
+# Return why a rollback to the snapshot would fail now, or nothing.
+sub _rollback_obstacle {
+    my ($pool, $name, $snap) = @_;
+    my $catalog = $pool->catalog();
+    my $copies = $pool->volume($name, $catalog)->{copies};
+    my $snapshot = $pool->snapshots($name)->{ _snapshot($snap) }
+        // die "raftblk: $name has no snapshot '$snap'\n";
+    my %answers = map { $_->{id} => !$_->{away} } @{ $catalog->{machines} };
+    my $holders = $snapshot->{state} eq 'ok' ? grep { $answers{$_} } @{ $snapshot->{machines} } : 0;
+    return if $snapshot->{has_majority} // (2 * $holders > $copies);    # for a tool of 0.4
+    return "only $holders running machines have the snapshot '$snap' of $name, which has "
+        . "$copies copies";
+}
+
 sub volume_snapshot {
     my ($class, $scfg, $storeid, $volname, $snap) = @_;
     my ($pool, $name, $snapshot) = (_pool($scfg), _disk($volname), _snapshot($snap));
-    Raftblk::Pool::run('snapshot', 'create', $pool->id($name, $snapshot));
-    # If somebody has deleted an older snapshot of this name by hand, its view has other data.
+    Raftblk::Pool::run_and_warn('snapshot', 'create', $pool->id($name, $snapshot));
     my $is_clean;
     _finally(
         sub {
+            # A backup only reads its snapshot, and one machine is enough for that.
+            my $obstacle = $snap ne 'vzdump' && _rollback_obstacle($pool, $name, $snap);
+            die "raftblk: $obstacle. It could not be rolled back, so it is deleted; "
+                . "see 'raftblk status @{[ $pool->name() ]}'\n" if $obstacle;
+            # Somebody may have deleted an older snapshot of this name by hand, but not its view.
             $pool->delete_volume(Raftblk::Names::view($pool->name(), $name, $snapshot));
             $is_clean = 1;
         },
@@ -408,16 +470,9 @@ sub volume_snapshot_delete {
 
 sub volume_rollback_is_possible {
     my ($class, $scfg, $storeid, $volname, $snap) = @_;
-    my ($pool, $name) = (_pool($scfg), _disk($volname));
-    my $catalog = $pool->catalog();
-    my $copies = $pool->volume($name, $catalog)->{copies};
-    my $snapshot = $pool->snapshots($name)->{ _snapshot($snap) }
-        // die "raftblk: $name has no snapshot '$snap'\n";
-    my %answers = map { $_->{id} => !$_->{away} } @{ $catalog->{machines} };
-    my $holders = $snapshot->{state} eq 'ok' ? grep { $answers{$_} } @{ $snapshot->{machines} } : 0;
-    return 1 if $snapshot->{has_majority} // (2 * $holders > $copies);    # for a tool of 0.4
-    die "raftblk: only $holders running machines have the snapshot '$snap' of $name, which has "
-        . "$copies copies. Start the others, or clone the guest from the snapshot\n";
+    my $obstacle = _rollback_obstacle(_pool($scfg), _disk($volname), $snap) // return 1;
+    die "raftblk: $obstacle. Start the machines that are off, or clone the guest from the "
+        . "snapshot\n";
 }
 
 # The tool keeps the state from before as a snapshot, which Proxmox could neither show nor delete.
@@ -466,7 +521,9 @@ sub clone_image {
 
 # The old volume goes last, and only if the new one has as many good copies.
 sub _rename {
-    my ($pool, $old, $vmid, $new) = @_;
+    my ($pool, $storeid, $old, $vmid, $new) = @_;
+    die "raftblk: $new exists already. If a stopped task has left it, $old still has the data, "
+        . "and 'pvesm free $storeid:$new' removes $new\n" if $new && $pool->find_volume($new);
     my @snapshots = keys %{ $pool->snapshots($old) };
     die "raftblk: $old has snapshots, so it cannot get another name\n"
         if any { !Raftblk::Names::is_scaffold($_) } @snapshots;
@@ -492,7 +549,7 @@ sub create_base {
     my ($class, $storeid, $scfg, $volname) = @_;
     my (undef, $name, $vmid, undef, undef, $is_base) = $class->parse_volname($volname);
     die "raftblk: $name is a template's disk already\n" if $is_base;
-    return _rename(_pool($scfg), $name, $vmid,
+    return _rename(_pool($scfg), $storeid, $name, $vmid,
         _disk(Raftblk::Names::shortened($name =~ s/\Avm-/base-/rx)));
 }
 
@@ -500,7 +557,72 @@ sub rename_volume {
     my ($class, $scfg, $storeid, $volname, $vmid, $target) = @_;
     $vmid = Raftblk::Pool::checked_number($vmid);
     return "$storeid:"
-        . _rename(_pool($scfg), _disk($volname), $vmid, $target && _new_disk($target, $vmid));
+        . _rename(_pool($scfg), $storeid, _disk($volname), $vmid,
+        $target && _new_disk($target, $vmid));
+}
+
+# ---- export and import, as for the migration of a stopped guest ----
+
+sub volume_export_formats {
+    my ($class, $scfg, $storeid, $volname, $snap, @history) = @_;
+    return (any { $_ } @history[0, 1]) ? () : ($STREAM);
+}
+
+sub volume_import_formats {
+    my ($class, @arguments) = @_;
+    return $class->volume_export_formats(@arguments);
+}
+
+sub _check_stream {
+    my ($format, $base_snap, $with_snaps) = @_;
+    die "raftblk: unsupported format '$format'; a stream has to be $STREAM\n" if $format ne $STREAM;
+    die "raftblk: a stream cannot carry snapshots\n" if $base_snap || $with_snaps;
+    return;
+}
+
+sub volume_export {
+    my ($class, $scfg, $storeid, $stream, $volname, @how) = @_;
+    my ($format, $snap, $base_snap, $with_snaps) = @how;
+    _check_stream($format, $base_snap, $with_snaps);
+    $class->activate_volume($storeid, $scfg, $volname, $snap);
+    sysopen my $disk, scalar $class->filesystem_path($scfg, $volname, $snap), O_RDONLY
+        or die "raftblk: cannot open $volname: $!\n";
+    Raftblk::Stream::send_disk($disk, $volname, $stream);
+    close $disk;
+    return;
+}
+
+# Return the name and the guest's id for a disk that is imported.
+sub _import_name {
+    my ($storeid, $volname, $may_rename) = @_;
+    my (undef, $name, $vmid, undef, undef, $is_base) =
+        __PACKAGE__->parse_volname(Raftblk::Names::shortened($volname));
+    my @taken = Raftblk::Pool::names_here();
+    return ($name, $vmid) if !any { $_ eq $name } @taken;
+    die "raftblk: $name exists already. If an import that was killed has left it, "
+        . "'pvesm free $storeid:$name' removes it\n" if !$may_rename;
+    $name = Raftblk::Names::free_disk($vmid, @taken);
+    return ($is_base ? $name =~ s/\Avm-/base-/rx : $name, $vmid);
+}
+
+sub volume_import {
+    my ($class, $scfg, $storeid, $stream, $volname, @how) = @_;
+    my ($format, undef, $base_snap, $with_snaps, $may_rename) = @how;
+    _check_stream($format, $base_snap, $with_snaps);
+    my ($name, $vmid) = _import_name($storeid, $volname, $may_rename);
+    my $size = Raftblk::Pool::checked_number(Raftblk::Stream::receive_size($stream));
+    my ($pool, $is_whole) = (_pool($scfg));
+    _create_blank($scfg, $vmid, $name, $size);
+    local @SIG{qw(HUP INT TERM)} = (sub { die "raftblk: the import of $name was stopped\n" }) x 3;
+    _finally(
+        sub {
+            Raftblk::Stream::receive_disk($stream, $size, _claim($pool, $name), $name);
+            $class->deactivate_volume($storeid, $scfg, $name);
+            $is_whole = 1;
+        },
+        sub { $pool->delete_volume($name) if !$is_whole },
+    );
+    return "$storeid:$name";
 }
 
 1;

@@ -40,6 +40,10 @@ class Proxmox(FakeState):
         method, *words = shlex.split(line)
         source = words.pop()[5:] if words and words[-1].startswith('from=') else None
         arguments, how = map(self.value, words), {'scalar': False, 'migrated_from': source}
+        if source:      # the guest runs there, so that node has attached its disks
+            with self.changed() as state:
+                for volume in state['volumes'].values():
+                    volume['attached'] = [2]
         before = len(self.state['done'])
         try:
             if method in storage.ID_FIRST + storage.CONFIG_FIRST:

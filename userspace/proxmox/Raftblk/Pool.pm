@@ -10,6 +10,7 @@ use warnings;
 use IPC::Open3 qw(open3);
 use JSON::PP ();
 use List::Util qw(any first);
+use PVE::RESTEnvironment ();
 
 our $PATH = '/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin';
 
@@ -46,7 +47,8 @@ sub id {
 
 # ---- the tool ----
 
-# Return {output}, or after a failure {cause, message}.  Documentation/errors.md has the causes.
+# Return {output, warning}, or after a failure {cause, message}.  Documentation/errors.md has the
+# causes.
 sub attempt {
     my (@words) = @_;
     local @ENV{qw(PATH LC_ALL)} = ($PATH, 'C');
@@ -62,7 +64,7 @@ sub attempt {
     seek $errors, 0, 0;
     my $said = <$errors>;
     close $errors;
-    return $? ? failure($said // q{}, "@words") : { output => $output };
+    return $? ? failure($said // q{}, "@words") : { output => $output, warning => $said };
 }
 
 sub failure {
@@ -84,6 +86,19 @@ sub output_of {
 sub run {
     my (@words) = @_;
     return output_of(attempt(@words));
+}
+
+# The task's log gets what the tool has warned of, and the task ends with warnings.
+sub pass_on_warning {
+    my ($result) = @_;
+    my ($text) = ($result->{warning} // q{}) =~ /\A\s*(.*\S)/sx;
+    PVE::RESTEnvironment::log_warn("raftblk: $text") if defined $text;
+    return $result;
+}
+
+sub run_and_warn {
+    my (@words) = @_;
+    return output_of(pass_on_warning(attempt(@words)));
 }
 
 sub query {
@@ -113,6 +128,7 @@ sub volume_from {
         name         => checked_name($json->{name}),
         uuid         => $json->{uuid},
         attached     => scalar @{ $json->{attached} },
+        is_elsewhere => (any { $_ != $self_id } @{ $json->{attached} }),
         has_copy     => (any { $_->{machine} == $self_id && $_->{wanted} } @{ $json->{places} }),
         has_majority => !!($json->{has_majority} // (2 * $json->{good_copies} > $json->{copies})),
         map { $_ => checked_number($json->{$_}) } qw(size used copies good_copies),
