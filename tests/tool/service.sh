@@ -298,6 +298,9 @@ if mount -t tmpfs none /lib/modules && mount -t tmpfs none /var/lib; then
 	kernel 6.1.0-9-amd64 "1 hour ago" ""
 	mkdir -p /lib/modules/6.1.0-99-amd64/build
 	check "older kernels do not matter, nor headers alone" advises ""
+	kernel 6.1.0-43-bpo12-pve now ""
+	check "a backported kernel of Proxmox" advises "Install proxmox-headers-6.1.0-43-bpo12-pve"
+	rm -r /lib/modules/6.1.0-43-bpo12-pve
 	kernel 6.12.48+deb13-amd64 now ""
 	check "a kernel of the next release" advises "Install linux-image-amd64 linux-headers-amd64,"
 	kernel 6.14.0-33-generic now ""

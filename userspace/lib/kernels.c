@@ -65,7 +65,7 @@ static void advise_headers(char *advice, const char *release)
 {
 	const char *kind = flavour(release);
 
-	if (!strcmp(kind, "pve"))
+	if (!strcmp(strrchr(release, '-') ?: "", "-pve"))
 		snprintf(advice, KERNELS_ADVICE, "Install proxmox-headers-%.100s proxmox-default-headers",
 			 release);
 	else if (!access("/etc/dpkg/origins/ubuntu", F_OK))
