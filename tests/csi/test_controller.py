@@ -136,6 +136,9 @@ class Volumes(Case):
                         {'snapshot_id': '@'}, {'source_volume_id': 'none'},
                         {'snapshot_id': taken[0]['snapshot_id'], 'source_volume_id': other}):
             self.assertEqual(listed(**request), ([], None))
+        with self.machine.changed() as state:
+            state['snapshots'][taken[0]['snapshot_id']]['state'] = 'new'
+        self.assertEqual(listed(), (taken[1:], None))
         refused('ABORTED', 'no token', listed, starting_token='7')
         refused('INVALID_ARGUMENT', 'negative', listed, max_entries=-1)
         with self.machine.changed() as state:

@@ -34,14 +34,17 @@ def describe(snapshot: tool.Snapshot) -> csi.Snapshot:
 
 
 def matching_snapshots(request: csi.ListSnapshotsRequest) -> list[tool.Snapshot]:
-    """In the order of their ids.  An id that is not ours matches nothing."""
+    """In the order of their ids.  An id that is not ours matches nothing.
+
+    The specification leaves out a snapshot that is not cut yet.
+    """
     volume = request.source_volume_id or request.snapshot_id.partition('@')[0]
     if not volume:
         pools = tool.pools()
     else:
         pools = [which.pool] if (which := names.parse_volume(volume)) else []
     return sorted((one for pool in pools for one in tool.snapshots(pool).values()
-                   if request.snapshot_id in ('', str(one.id))
+                   if one.state != 'new' and request.snapshot_id in ('', str(one.id))
                    and request.source_volume_id in ('', str(one.id.volume))),
                   key=lambda one: str(one.id))
 
