@@ -489,7 +489,7 @@ static const struct opt create_opts[] = {
 };
 
 static const char *const create_headings[OPT_MAX] = {
-	[OPT_ADDR] = "Options for any volume",
+	[OPT_ADDR] = "Usual options",
 	[OPT_ADOPT] = "To keep the data on DEV",
 	[OPT_VG] = "For a pool, or a volume with shards",
 	[OPT_LOG_SIZE] = "For speed",

@@ -349,7 +349,7 @@ static const struct opt service_opts[] = {
 	  "move the service back to the preferred machine when that has been up this long", FOR_ALL },
 	{ OPT_WAIT, "wait", "TIME",
 	  "take over from a machine that has been silent for this long; 2000ms by default. "
-	  "The service survives almost half as long without its network", FOR_ALL },
+	  "Without its network, the service survives half of that, less 0.5 s", FOR_ALL },
 	{ OPT_ON_STUCK, "on-stuck", "reboot|leave",
 	  "what to do if the service cannot be stopped; reboot by default", FOR_ALL },
 	OPT_END
