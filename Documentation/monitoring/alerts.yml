@@ -99,6 +99,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Volume {{ $labels.volume }} has no recent backup; see journalctl -u "raftblk-backup@*"'
+      # The timer meets damage again every six days, until the file is put back or deleted.
+      - alert: RaftblkBackupDamaged
+        expr: time() - max by (pool, uuid, volume) (raftblk_backup_damage_timestamp_seconds) < 86400
+        labels: {severity: warning}
+        annotations:
+          summary: 'A backup of volume {{ $labels.volume }} is damaged; see raftblk backups DIR'
   # Each machine of a pool reports all its machines and volumes.
   - name: raftblk-pools
     rules:

@@ -81,6 +81,9 @@ AFTER=90m fires "a backup that is late" RaftblkBackupLate '{uuid="1"}' \
 	"raftblk_backup_timestamp_seconds{$B}=0x400" "raftblk_backup_interval_seconds{$B}=600x400" \
 	"raftblk_backup_timestamp_seconds{${B/\"b\"/\"c\"}}=0+15x400" \
 	"raftblk_backup_timestamp_seconds{$B,volume=\"once\"}=1x400"
+fires "a damaged backup, but not one of two days ago" RaftblkBackupDamaged '{uuid="1"}' \
+	"raftblk_backup_damage_timestamp_seconds{$A}=1x30" \
+	"raftblk_backup_damage_timestamp_seconds{$B}=-172800x30"
 
 dashboard_parses()
 {

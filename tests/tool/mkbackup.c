@@ -18,7 +18,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "../../userspace/backup/chain.h"
+#include "../../userspace/backup/patrol.h"
 #include "../../userspace/backup/stamp.h"
 #include "../../userspace/disk/format.h"
 #include "../../userspace/disk/ring.h"
@@ -128,10 +128,13 @@ static int backup(const char *path, const char *dir, bool full)
 	if (o.every)
 		stamp_expect(req.name, o.every);
 	ret = chain_open(&chain, &o, req.name, stamp_folder);
-	if (!ret && chain_is_due(&chain, UUID_TEXT(from.find.super.uuid), o.every, req.time))
+	if (!ret && o.every)
+		ret = patrol_run(&chain, req.name, req.time);
+	if (!ret && chain_is_due(&chain, UUID_TEXT(from.find.super.uuid), o.every, req.time)) {
 		ret = chain_write(&chain, &from, &req) ?: chain_publish(&chain, req.generation);
-	if (!ret)
-		stamp_backup(&chain.newest);
+		if (!ret)
+			stamp_backup(&chain.newest);
+	}
 	chain_close(&chain);
 	if (getenv("PEAK"))
 		must(system("grep VmHWM /proc/$PPID/status"));

@@ -25,7 +25,7 @@ has()		# has UNIT SETTING VALUE...
 
 check "backups: the defaults" \
 	has raftblk-backup@tank-db.service Environment DIR=/backup/tank/db EVERY=1d KEEP=30
-check "backups: the page's commands" follow backup.md
+check "backups: the page's commands" follow timers.md
 check "backups: they last a year" \
 	has raftblk-backup@tank-db.service Environment DIR=/backup/tank/db EVERY=1d KEEP=365
 check "snapshots: the page's commands" follow snapshots.md

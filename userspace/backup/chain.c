@@ -114,8 +114,7 @@ static const char *read_link(const struct chain *c, u32 number, const struct lab
 	return faccessat(c->dir, sum, F_OK, 0) ? "has no " SUM_SUFFIX " beside it" : NULL;
 }
 
-/* The newest chain cannot be restored, so a full backup is due. */
-static int abandon(struct chain *c, const char *why)
+int chain_abandon(struct chain *c, const char *why)
 {
 	snprintf(c->why_full, sizeof(c->why_full), "%s", why);
 	c->newest.time = 0;
@@ -135,7 +134,7 @@ static int read_chain(struct chain *c, u32 newest)
 	for (u32 i = 0; i < CHAIN_FILES; i++) {
 		snprintf(b->file[i], sizeof(b->file[i]), FILE_NAME, newest - i);
 		if (check_has_marked(c->dir, b->file[i]))
-			return abandon(c, FORMAT("a check has found %s damaged", b->file[i]));
+			return chain_abandon(c, FORMAT("a check has found %s damaged", b->file[i]));
 		why = read_link(c, newest - i, i ? &b->label[i - 1] : NULL, &b->label[i]);
 		if (why)
 			return base_refuse(b, i, why);
@@ -215,7 +214,7 @@ int chain_open(struct chain *c, const struct backup_options *o, const char *name
 	ret = o->full ? EXIT_OK : find_base(c, newest, name);
 	/* Nobody is there to give --full. */
 	if (ret && o->every && fail_cause(ret) == RAFTBLK_REFUSAL_DAMAGED)
-		return abandon(c, "the chain is broken");
+		return chain_abandon(c, "the chain is broken");
 	return ret;
 }
 

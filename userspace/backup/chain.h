@@ -48,6 +48,9 @@ struct chain {
 int chain_open(struct chain *c, const struct backup_options *o, const char *name,
 	       const char *notes);
 
+/* The newest chain cannot be restored, so a full backup is due.  Return EXIT_OK. */
+int chain_abandon(struct chain *c, const char *why);
+
 /*
  * Is the newest file of another volume than @uuid, or of another period than @now?  A period has
  * @every seconds of local time.

@@ -104,6 +104,11 @@ void check_all(const struct inventory *inv)
 	check_range(inv, inv->backup, inv->backup + inv->nr);
 }
 
+void check_one(const struct inventory *inv, struct backup *b)
+{
+	check_range(inv, b, b + 1);
+}
+
 void check_chain(const struct inventory *inv, struct backup *top)
 {
 	struct backup *first = top;

@@ -9,6 +9,7 @@
 #include "inventory.h"
 
 void check_all(const struct inventory *inv);
+void check_one(const struct inventory *inv, struct backup *b);
 
 /* Check the files that a restore of @top needs, unless one of them has a flaw already. */
 void check_chain(const struct inventory *inv, struct backup *top);

@@ -12,7 +12,7 @@
 #include "../view/metrics.h"
 #include "stamp.h"
 
-#define CLOCKS_DIFFER	3600	/* seconds, at most */
+#define STAMP_LINE	80
 
 const char *stamp_folder = "/var/lib/raftblk/backups";
 
@@ -21,30 +21,37 @@ static const struct {
 	const char *help;
 } metrics[STAMP_METRICS] = {
 	[STAMP_TIME] = { "backup_timestamp_seconds",
-			 "Moment of the last good backup that this machine knows of; 0 if there is none" },
+			 "Moment of the last backup that can be restored, as far as this machine knows; or 0" },
 	[STAMP_EVERY] = { "backup_interval_seconds", "How often the volume should get a backup" },
+	[STAMP_DAMAGE] = { "backup_damage_timestamp_seconds",
+			   "When this machine's timer has last met a damaged backup" },
 };
 
+/* @line: as it was read.  Releases up to 0.4 write only two values */
 struct stamp {
 	char path[PATH_MAX];
+	char line[STAMP_LINE];
 	u64 value[STAMP_METRICS];
 };
 
-/* A time from a clock that was ahead would silence the alert, so it does not count. */
+/* A time from a clock that was ahead would silence an alert or prolong it, so it does not count. */
 static bool stamp_read(struct stamp *s, const char *name)
 {
-	char line[64], *slash;
+	char *slash;
 
 	*s = (struct stamp){ 0 };
 	text_format(s->path, "%s/%s.stamp", stamp_folder, name);
 	slash = strchr(s->path + strlen(stamp_folder) + 1, '/');
 	if (slash)
 		*slash = ':';
-	read_first_line(s->path, line, sizeof(line));
-	if (sscanf(line, "%" SCNu64 " %" SCNu64, &s->value[STAMP_TIME], &s->value[STAMP_EVERY]) != 2)
+	read_first_line(s->path, s->line, sizeof(s->line));
+	if (sscanf(s->line, "%" SCNu64 " %" SCNu64 " %" SCNu64, &s->value[STAMP_TIME],
+		   &s->value[STAMP_EVERY], &s->value[STAMP_DAMAGE]) < 2)
 		return false;
 	if (s->value[STAMP_TIME] > (u64)time(NULL) + CLOCKS_DIFFER)
 		s->value[STAMP_TIME] = 0;
+	if (s->value[STAMP_DAMAGE] > (u64)time(NULL) + CLOCKS_DIFFER)
+		s->value[STAMP_DAMAGE] = 0;
 	return true;
 }
 
@@ -62,31 +69,55 @@ static int lock_folder(void)
 	return fd;
 }
 
-/* @time, @every: 0 keeps the old value */
-static void stamp_update(const char *name, u64 time, u32 every)
+/* The timer comes by each hour for each volume, so a stamp that stays as it is costs no write. */
+static void stamp_write(const struct stamp *s)
 {
-	int err, lock __close = lock_folder();
-	struct stamp s;
-	char line[64];
+	char line[STAMP_LINE];
+	int err;
 
-	stamp_read(&s, name);
-	snprintf(line, sizeof(line), "%" PRIu64 " %" PRIu64 "\n", max(time, s.value[STAMP_TIME]),
-		 every ?: s.value[STAMP_EVERY]);
-	err = etc_replace(s.path, line, strlen(line)) ?: chmod(s.path, 0644) ? -errno : 0;
+	snprintf(line, sizeof(line), "%" PRIu64 " %" PRIu64 " %" PRIu64, s->value[STAMP_TIME],
+		 s->value[STAMP_EVERY], s->value[STAMP_DAMAGE]);
+	if (!strcmp(line, s->line))
+		return;
+	text_add(line, sizeof(line), "\n");
+	err = etc_replace(s->path, line, strlen(line)) ?: chmod(s->path, 0644) ? -errno : 0;
 	if (err)
-		fprintf(stderr, "Cannot write %s: %s. The metrics will not show this backup.\n", s.path,
+		fprintf(stderr, "Cannot write %s: %s. The metrics will not show this backup.\n", s->path,
 			strerror(-err));
 }
 
 void stamp_expect(const char *name, u32 every)
 {
-	stamp_update(name, 0, every);
+	int lock __close = lock_folder();
+	struct stamp s;
+
+	stamp_read(&s, name);
+	s.value[STAMP_EVERY] = every;
+	stamp_write(&s);
 }
 
 void stamp_backup(const struct label *l)
 {
-	if (!l->lost_sectors)
-		stamp_update(l->name, l->time, 0);
+	int lock __close = -1;
+	struct stamp s;
+
+	if (l->lost_sectors)
+		return;
+	lock = lock_folder();
+	stamp_read(&s, l->name);
+	s.value[STAMP_TIME] = max(s.value[STAMP_TIME], l->time);
+	stamp_write(&s);
+}
+
+void stamp_round(const char *name, u64 good, u64 damage)
+{
+	int lock __close = lock_folder();
+	struct stamp s;
+
+	stamp_read(&s, name);
+	s.value[STAMP_TIME] = good;
+	s.value[STAMP_DAMAGE] = damage ?: s.value[STAMP_DAMAGE];
+	stamp_write(&s);
 }
 
 void stamp_describe(enum stamp_metric metric)
@@ -99,7 +130,7 @@ void stamp_print(enum stamp_metric metric, const char *pool, const char *uuid, c
 	struct stamp s;
 
 	if (!stamp_read(&s, pool ? FORMAT("%s/%s", pool, volume) : volume) ||
-	    (metric == STAMP_EVERY && !s.value[metric]))
+	    (metric != STAMP_TIME && !s.value[metric]))
 		return;
 	printf("raftblk_%s{", metrics[metric].name);
 	if (pool)

@@ -8,6 +8,8 @@
 
 #include "label.h"
 
+#define CLOCKS_DIFFER	3600	/* seconds, at most */
+
 /* It has a file NAME.stamp or POOL:NAME.stamp for each volume.  Only tests change this. */
 extern const char *stamp_folder;
 
@@ -17,7 +19,13 @@ void stamp_expect(const char *name, u32 every);
 /* A directory has the file with this label. */
 void stamp_backup(const struct label *l);
 
-enum stamp_metric { STAMP_TIME, STAMP_EVERY, STAMP_METRICS };
+/*
+ * The timer has looked at the directory.  @good: the time of the last backup that can be restored,
+ * or 0.  @damage: the time now if it has found some, else 0
+ */
+void stamp_round(const char *name, u64 good, u64 damage);
+
+enum stamp_metric { STAMP_TIME, STAMP_EVERY, STAMP_DAMAGE, STAMP_METRICS };
 
 void stamp_describe(enum stamp_metric metric);
 

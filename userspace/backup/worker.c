@@ -13,6 +13,7 @@
 #include "../lib/error.h"
 #include "../lib/random.h"
 #include "chain.h"
+#include "patrol.h"
 #include "prune.h"
 #include "stamp.h"
 #include "worker.h"
@@ -36,9 +37,10 @@ static int open_chain(const struct worker *w)
 	const struct backup_options *o = w->options;
 	int ret = chain_open(&chain, o, w->source->name, NOTE_FOLDER);
 
+	if (!ret && o->every)
+		ret = patrol_run(&chain, w->source->name, time(NULL));
 	if (ret || chain_is_due(&chain, w->source->uuid, o->every, time(NULL)))
 		return ret;
-	stamp_backup(&chain.newest);
 	printf("%s: no backup is due; the last one is of %s\n", o->dir,
 	       TIME_TEXT(chain.newest.time * 1000000000));
 	return EXIT_NOT_DUE;
