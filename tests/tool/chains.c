@@ -13,6 +13,7 @@
 
 #include "../../userspace/backup/prune.h"
 #include "../../userspace/backup/restore.h"
+#include "../../userspace/cmd/parse.h"
 #include "../../userspace/lib/error.h"
 #include "../../userspace/lib/signals.h"
 
@@ -35,9 +36,11 @@ static int restore(const char *path, const char *target)
 
 int main(int argc, char **argv)
 {
+	struct retention keep;
+
 	if (argc == 4 && !strcmp(argv[1], "restore"))
 		return restore(argv[2], argv[3]);
 	if (argc == 5 && !strcmp(argv[1], "prune"))
-		return prune_chains(argv[2], argv[3], atoi(argv[4]));
+		return parse_keep(argv[4], 1000, &keep) ?: prune_chains(argv[2], argv[3], &keep);
 	return EXIT_USAGE;
 }

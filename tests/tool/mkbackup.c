@@ -10,7 +10,8 @@
  *
  * MODEL is a plain file that gets the same writes.  Notes and stamps are in the folder of DEV.
  * GENERATION in the environment is the member's data generation; 1 by default.  SNAPSHOT and TIME
- * are for the label; FORCE and EVERY stand for the options.  PEAK prints the peak of its memory.
+ * are for the label; FORCE, EVERY, KEEP and DRY_RUN stand for the options.  PEAK prints the peak
+ * of its memory.
  */
 #include <fcntl.h>
 #include <libgen.h>
@@ -19,7 +20,9 @@
 #include <unistd.h>
 
 #include "../../userspace/backup/patrol.h"
+#include "../../userspace/backup/prune.h"
 #include "../../userspace/backup/stamp.h"
+#include "../../userspace/cmd/parse.h"
 #include "../../userspace/disk/format.h"
 #include "../../userspace/disk/ring.h"
 #include "../../userspace/lib/error.h"
@@ -106,7 +109,7 @@ static u64 setting(const char *name, u64 otherwise)
 
 static int backup(const char *path, const char *dir, bool full)
 {
-	const struct backup_options o = { .dir = dir, .full = full, .every = setting("EVERY", 0) };
+	struct backup_options o = { .dir = dir, .full = full, .every = setting("EVERY", 0) };
 	struct sink out = { .fd = STDOUT_FILENO, .name = "the standard output" };
 	static struct frozen from;
 	const struct image_request req = {
@@ -119,7 +122,9 @@ static int backup(const char *path, const char *dir, bool full)
 	static struct chain chain;
 	int ret;
 
-	must(frozen_open(&from, path));
+	must(frozen_open(&from, path) ?: parse_keep(getenv("KEEP"), 1000, &o.keep));
+	if (getenv("DRY_RUN"))
+		return prune_preview(&o, UUID_TEXT(from.find.super.uuid), req.time);
 	if (frozen_flaw(&from, req.force))
 		return fail(EXIT_ERROR, "the copy %s", frozen_flaw(&from, req.force));
 	if (!strcmp(dir, "-"))
@@ -134,6 +139,8 @@ static int backup(const char *path, const char *dir, bool full)
 		ret = chain_write(&chain, &from, &req) ?: chain_publish(&chain, req.generation);
 		if (!ret)
 			stamp_backup(&chain.newest);
+		if (!ret && o.keep.text)
+			ret = prune_chains(dir, chain.file, &o.keep);
 	}
 	chain_close(&chain);
 	if (getenv("PEAK"))

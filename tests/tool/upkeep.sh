@@ -68,4 +68,37 @@ says "cannot write dir/0001.qcow2.damaged"
 check "damage that got no mark" timer 7 1
 says "0003.qcow2: vol0, full"
 
+# ---- retention by age ----
+
+reset() { rm -rf dir && cp -a good dir && cp good.dev dev && cp good.model model; }
+# Chains begin on 1 and 31 January, and 1 March.  Day 63 is a Monday.
+begin && days 0 63 &> /dev/null && mv dir good && cp dev good.dev && cp model good.model
+export KEEP=daily=3,weekly=3,monthly=3
+reset
+DRY_RUN=1 check "--dry-run" timer 64
+sed 's/would be //' out > foretold
+check "changes nothing" diff -r good dir
+check "the backup" day 64
+same "deletes what was foretold" "$(grep deleted err)" "$(cat foretold)"
+same "a month is a full backup, a week needs the files below" "$(numbers)" "$(echo 1 {31..50} {61..65})"
+check "the rest restores" "$RAFTBLK" backups dir --check
+check "and has its sums" sh -c 'cd dir && sha256sum --quiet --strict -c *.sha256'
+
+reset && rot 0001.qcow2
+EVERY=0 TIME=$((FIRST + 64 * DAY)) "$MK" backup ./dev dir > out 2> err
+says "0001.qcow2 is damaged.*--keep leaves the older"
+same "nothing goes for the sake of a damaged file" "$(numbers)" "$(echo {1..65})"
+check "the next time" day 65
+same "a sound one stands for its month too" "$(numbers)" "$(echo 1 {31..50} {61..66})"
+
+reset && fresh
+KEEP=daily=1 check "a new volume of that name" days 64 66
+same "displaces no backup of the old one" "$(numbers)" "$(echo {1..67})"
+
+reset && day 64 &> /dev/null && before=$(numbers)
+for wrong in 90 9000 -9000; do
+	check "the clock says day $wrong" timer $wrong
+	same "and takes nothing" "$(numbers | cut -c -${#before})" "$before"
+done
+
 end

@@ -33,6 +33,11 @@ refused "snapshot: no @" 2 "write POOL/NAME@SNAP" "$RAFTBLK" snapshot create tan
 refused "snapshot: no pool" 2 "Only the volumes of a pool" "$RAFTBLK" snapshot create vol0@a
 refused "snapshot: bad name" 2 "name" "$RAFTBLK" snapshot create "tank/db@a b"
 refused "snapshot: --keep 0" 2 "--keep is a number" "$RAFTBLK" snapshot create tank/db@a --keep 0
+for bad in yearly=1 daily=0 daily= daily=1,daily=2 3,4 "daily=1," 7d ""; do
+	refused "snapshot: --keep $bad" 2 "--keep" "$RAFTBLK" snapshot create tank/db@a --keep "$bad"
+done
+refused "snapshot: --dry-run alone" 2 "usage:" "$RAFTBLK" snapshot delete tank/db@a --dry-run
+refused "backup: --dry-run alone" 2 "needs that option" "$RAFTBLK" backup tank/db . --dry-run
 refused "snapshot: --keep elsewhere" 2 "usage:" "$RAFTBLK" snapshot delete tank/db@a --keep 1
 refused "rollback of two" 2 "usage:" "$RAFTBLK" snapshot rollback tank/db@a tank/wal@a
 refused "--from without a pool" 2 "POOL/NAME" "$RAFTBLK" create vol0 --from tank/db@a

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <sys/file.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "../lib/error.h"
@@ -21,7 +20,6 @@
 #define PART_PREFIX	".raftblk-part-"
 #define LOCK_NAME	".raftblk-lock"
 #define LOCK_SECONDS	3600U			/* --every waits for a period, or at least this */
-#define FIRST_MONDAY	(4 * 24 * 3600)		/* of 1970 */
 
 /* ---- the directory ---- */
 
@@ -218,19 +216,11 @@ int chain_open(struct chain *c, const struct backup_options *o, const char *name
 	return ret;
 }
 
-static s64 period_of(time_t time, u32 every)
-{
-	struct tm tm = { 0 };
-
-	localtime_r(&time, &tm);
-	return (time + tm.tm_gmtoff - FIRST_MONDAY) / every;
-}
-
 /* With an age instead, backups would come later each day, and a clock that was ahead stop them. */
 bool chain_is_due(const struct chain *c, const char *uuid, u32 every, u64 now)
 {
 	return !every || !c->newest.time || strcmp(UUID_TEXT(c->newest.moment.uuid), uuid) ||
-	       period_of(c->newest.time, every) != period_of(now, every);
+	       period_number(c->newest.time, every) != period_number(now, every);
 }
 
 void chain_discard(const struct chain *c)

@@ -33,7 +33,7 @@ struct backup {
 	bool checked;
 };
 
-/* @backup: in the order of their numbers */
+/* @backup: in the order of their numbers, with room for one more */
 struct inventory {
 	const char *path;
 	int dir;

@@ -119,7 +119,7 @@ int job_run(struct source *source, const struct backup_options *options)
 	if (ret)
 		return ret;
 	ret = take_step(&j, STEP_OPEN) ?: run(&j);
-	if (!ret && options->keep)
+	if (!ret && options->keep.text)
 		ret = take_step(&j, STEP_PRUNE);
 	worker_stop(&j.worker);
 	return ret == EXIT_NOT_DUE ? EXIT_OK : ret;

@@ -3,18 +3,19 @@
 #ifndef RAFTBLK_TOOL_BACKUP_OPTIONS_H
 #define RAFTBLK_TOOL_BACKUP_OPTIONS_H
 
-#include "../../kernel/core/base/port.h"
+#include "../lib/retention.h"
 
 /**
  * struct backup_options - see 'raftblk help backup'
  * @dir: NULL for the standard output
- * @keep, @every: 0 without that option.  @every is in seconds
+ * @every: in seconds; 0 without that option
  */
 struct backup_options {
 	const char *dir;
 	bool full;
 	bool force;
-	u32 keep;
+	bool dry_run;
+	struct retention keep;
 	u32 every;
 };
 

@@ -6,16 +6,27 @@
 
 #include "../lib/error.h"
 #include "../lib/file.h"
+#include "../lib/random.h"
 #include "../lib/text.h"
 #include "check.h"
 #include "prune.h"
 
-/* @first, @last: the files of the old chain that is being judged */
+#define MONTH	(31 * 24 * 3600)
+
+/**
+ * struct pruning - one pass through a directory
+ * @named: by age, for each of @inv->backup: the retention names it
+ * @first, @last: the files of the old chain that is being judged
+ * @deleted: how many files have gone, or would
+ */
 struct pruning {
 	const struct inventory *inv;
 	struct backup *newest;
-	u32 keep;
+	const struct retention *keep;
+	bool dry_run;
+	bool *named;
 	struct backup *first, *last;
+	u32 deleted;
 };
 
 /* A file without a label may need those before it, so it counts as a part of their chain. */
@@ -33,10 +44,29 @@ static bool is_own(const struct pruning *p, const struct backup *b)
 	return backup_same_volume(b, p->newest);
 }
 
+static bool is_good(const struct pruning *p, const struct backup *b)
+{
+	return is_own(p, b) && !backup_obstacle(b) && !b->label.lost_sectors;
+}
+
+/* Read a backup for whose sake others go. */
+static int check_substitute(const struct pruning *p, struct backup *b)
+{
+	const struct backup *bad;
+
+	check_chain(p->inv, b);
+	bad = backup_obstacle(b);
+	return !bad ? EXIT_OK :
+	       fail(REFUSED(DAMAGED), "%s/%s %s. So %s cannot be restored, and --keep leaves the older "
+		    "backups. Back up again", p->inv->path, bad->file, backup_flaw(bad), b->file);
+}
+
+/* ---- by number ---- */
+
 /* Does @b count against the old chain?  It may have older data, as from a snapshot. */
 static bool supersedes(const struct pruning *p, const struct backup *b)
 {
-	if (!is_own(p, b) || backup_obstacle(b) || b->label.lost_sectors)
+	if (!is_good(p, b))
 		return false;
 	for (const struct backup *old = p->first; old <= p->last; old++)
 		if (is_own(p, old) && b->label.moment.end.index < old->label.moment.end.index)
@@ -50,29 +80,74 @@ static bool is_superseded(const struct pruning *p)
 
 	for (const struct backup *b = p->newest; b > p->last; b--)
 		nr += supersedes(p, b);
-	return nr >= p->keep;
+	return nr >= p->keep->last;
 }
 
-/* Read the backups for whose sake the old chain goes. */
 static int check_successors(const struct pruning *p)
 {
+	int ret = EXIT_OK;
 	u32 nr = 0;
 
-	for (struct backup *b = p->newest; b > p->last && nr < p->keep; b--) {
-		const struct backup *bad;
-
+	for (struct backup *b = p->newest; !ret && b > p->last && nr < p->keep->last; b--) {
 		if (!supersedes(p, b))
 			continue;
-		check_chain(p->inv, b);
-		bad = backup_obstacle(b);
-		if (bad)
-			return fail(REFUSED(DAMAGED), "%s/%s %s. So %s cannot be restored, and --keep leaves "
-				    "the older backups. Back up again", p->inv->path, bad->file, backup_flaw(bad),
-				    b->file);
+		ret = check_substitute(p, b);
 		nr++;
 	}
-	return EXIT_OK;
+	return ret;
 }
+
+/* ---- by age ---- */
+
+/* A file needs all below it, so the retention prefers a full backup. */
+static bool *find_named(const struct pruning *p)
+{
+	struct dated *own __free = zalloc(p->inv->nr * sizeof(*own));
+	bool *named = zalloc(p->inv->nr * sizeof(*named));
+	u32 nr = 0;
+
+	for (const struct backup *b = p->inv->backup; b <= p->newest; b++)
+		if (is_own(p, b))
+			own[nr++] = (struct dated){
+				.time = b->label.time, .cost = b->label.depth,
+				.sound = is_good(p, b),
+			};
+	retention_decide(p->keep, own, nr);
+	nr = 0;
+	for (const struct backup *b = p->inv->backup; b <= p->newest; b++)
+		if (is_own(p, b))
+			named[b - p->inv->backup] = own[nr++].kept ||
+				b->label.moment.end.index > p->newest->label.moment.end.index;
+	return named;
+}
+
+static bool is_named(const struct pruning *p, const struct backup *b)
+{
+	return p->named[b - p->inv->backup];
+}
+
+static struct backup *behind_last_named(const struct pruning *p)
+{
+	struct backup *b = p->last + 1;
+
+	while (b > p->first && !is_named(p, b - 1))
+		b--;
+	return b;
+}
+
+/* Read the newest backup, and those that may stand for a period of the files from @from on. */
+static int check_neighbours(const struct pruning *p, const struct backup *from)
+{
+	int ret = check_substitute(p, p->newest);
+
+	for (struct backup *b = p->inv->backup; !ret && b < p->newest; b++)
+		if (is_named(p, b) && is_good(p, b) && b->label.time + MONTH > from->label.time &&
+		    b->label.time < p->last->label.time + MONTH)
+			ret = check_substitute(p, b);
+	return ret;
+}
+
+/* ---- deleting ---- */
 
 static int delete_file(const struct inventory *inv, const char *file)
 {
@@ -81,12 +156,12 @@ static int delete_file(const struct inventory *inv, const char *file)
 }
 
 /* In this order, an interruption leaves a shorter chain, whose labels let the next run go on. */
-static int delete_chain(const struct pruning *p)
+static int delete_chain(const struct pruning *p, const struct backup *from)
 {
 	int ret = EXIT_OK;
 
-	for (u32 i = p->last - p->first + 1; !ret && i--;) {
-		const struct backup *b = &p->first[i];
+	for (u32 i = p->last - from + 1; !ret && i--;) {
+		const struct backup *b = &from[i];
 
 		ret = delete_file(p->inv, LINKS_NAME(b->file)) ?:
 		      delete_file(p->inv, FORMAT("%s" SUM_SUFFIX, b->file)) ?:
@@ -112,45 +187,97 @@ static const char *why_kept(const struct pruning *p, const struct backup *b)
 	return NULL;
 }
 
-static int prune_chain(const struct pruning *p)
+static bool may_touch_chain(const struct pruning *p, const char *files)
 {
-	const char *files = FORMAT("%s/%s%s", p->inv->path, p->first->file,
-				   p->last > p->first ? FORMAT(" to %s", p->last->file) : "");
-	int ret;
-
 	for (const struct backup *b = p->first; b <= p->last; b++) {
 		const char *why = why_kept(p, b);
 
 		if (!why)
 			continue;
 		fprintf(stderr, "--keep leaves %s alone, because %s %s.\n", files, b->file, why);
-		return EXIT_OK;
+		return false;
 	}
-	ret = check_successors(p) ?: delete_chain(p);
-	if (!ret)
-		fprintf(stderr, "%s: deleted, because of --keep %u\n", files, p->keep);
+	return true;
+}
+
+/* Delete the chain's files from @from on. */
+static int prune_chain(struct pruning *p, const struct backup *from)
+{
+	const char *files = FORMAT("%s/%s%s", p->inv->path, from->file,
+				   p->last > from ? FORMAT(" to %s", p->last->file) : "");
+	int ret;
+
+	if (!may_touch_chain(p, files))
+		return EXIT_OK;
+	ret = p->dry_run ? EXIT_OK :
+	      (p->named ? check_neighbours(p, from) : check_successors(p)) ?: delete_chain(p, from);
+	if (ret)
+		return ret;
+	p->deleted += p->last - from + 1;
+	fprintf(p->dry_run ? stdout : stderr, "%s: %s, because of --keep %s\n", files,
+		p->dry_run ? "would be deleted" : "deleted", p->keep->text);
+	return EXIT_OK;
+}
+
+static int prune(struct pruning *p)
+{
+	bool *named __free = retention_is_by_age(p->keep) ? find_named(p) : NULL;
+	int ret = EXIT_OK;
+
+	p->named = named;
+	for (p->first = p->inv->backup; !ret && p->first < p->newest; p->first = p->last + 1) {
+		const struct backup *from;
+
+		p->last = last_of_chain(p);
+		from = named ? behind_last_named(p) : is_superseded(p) ? p->first : p->last + 1;
+		if (from <= p->last)
+			ret = prune_chain(p, from);
+	}
 	return ret;
 }
 
-int prune_chains(const char *path, const char *newest_file, u32 keep)
+int prune_chains(const char *path, const char *newest_file, const struct retention *keep)
 {
 	struct inventory inv __inventory_close = { };
 	struct pruning p = { .inv = &inv, .keep = keep };
-	int ret = keep ? inventory_open(&inv, path) : EXIT_OK;
+	int ret = inventory_open(&inv, path);
 
-	if (ret || !keep)
+	if (ret)
 		return ret;
 	p.newest = inventory_find(&inv, newest_file);
 	if (!p.newest || backup_obstacle(p.newest))
 		return fail(REFUSED(DAMAGED), "%s/%s cannot be restored, so --keep deletes nothing; see "
 			    "'raftblk backups'", path, newest_file);
-	if (p.newest->label.lost_sectors)
-		return EXIT_OK;
-	for (p.first = inv.backup; !ret && p.first < p.newest; p.first = p.last + 1) {
-		p.last = last_of_chain(&p);
-		if (is_superseded(&p))
-			ret = prune_chain(&p);
+	return p.newest->label.lost_sectors ? EXIT_OK : prune(&p);
+}
+
+/* Add the file that the next backup would write. */
+static struct backup *imagine_next(struct inventory *inv, bool full, const char *uuid, u64 time)
+{
+	struct backup *b = &inv->backup[inv->nr++], *last = b - 1;
+
+	*b = (struct backup){ .number = last->number + 1, .has_label = true, .label.time = time };
+	b->label.moment.end.index = ~0ULL;
+	for (const struct backup *old = inv->backup; old < b; old++)
+		if (old->has_label && !strcmp(UUID_TEXT(old->label.moment.uuid), uuid))
+			memcpy(b->label.moment.uuid, old->label.moment.uuid, 16);
+	if (!full && backup_same_volume(b, last) && !backup_obstacle(last))
+		b->label.depth = (last->label.depth + 1) % CHAIN_FILES;
+	return b;
+}
+
+int prune_preview(const struct backup_options *o, const char *uuid, u64 time)
+{
+	struct inventory inv __inventory_close = { };
+	struct pruning p = { .inv = &inv, .keep = &o->keep, .dry_run = true };
+	int ret = inventory_open(&inv, o->dir);
+
+	if (!ret && inv.nr) {
+		p.newest = imagine_next(&inv, o->full, uuid, time);
+		ret = prune(&p);
 	}
+	if (!ret && !p.deleted)
+		printf("%s: the next backup would delete nothing\n", o->dir);
 	return ret;
 }
 

@@ -3,14 +3,17 @@
 #ifndef RAFTBLK_TOOL_BACKUP_PRUNE_H
 #define RAFTBLK_TOOL_BACKUP_PRUNE_H
 
-#include "../../kernel/core/base/port.h"
+#include "options.h"
 
 /*
- * Delete each chain in the directory @path after which @keep good backups follow.  The caller has
- * just written @newest_file, and holds the lock.  It may be killed at any point.  Return EXIT_OK or
- * an exit code.
+ * Delete the backups in the directory @path that @keep does not need.  The caller has just written
+ * @newest_file, and holds the lock.  It may be killed at any point.  Return EXIT_OK or an exit
+ * code.
  */
-int prune_chains(const char *path, const char *newest_file, u32 keep);
+int prune_chains(const char *path, const char *newest_file, const struct retention *keep);
+
+/* Print what that would delete after a backup of the volume @uuid at @time.  Change nothing. */
+int prune_preview(const struct backup_options *o, const char *uuid, u64 time);
 
 /*
  * Delete the links of backups that are gone.  Older releases and scripts do not know these files,

@@ -120,7 +120,7 @@ static int take_step(const struct worker *w, const struct request *r)
 		return open_chain(w);
 	if (r->step == STEP_PUBLISH)
 		return publish(r->before.generation);
-	return prune_chains(chain.path, chain.file, w->options->keep);
+	return prune_chains(chain.path, chain.file, &w->options->keep);
 }
 
 static void on_stop(int signal __attribute__((unused)))
@@ -131,7 +131,7 @@ static void on_stop(int signal __attribute__((unused)))
 
 static void serve(const struct worker *w, int socket)
 {
-	enum step last = w->options->keep ? STEP_PRUNE : STEP_PUBLISH;
+	enum step last = w->options->keep.text ? STEP_PRUNE : STEP_PUBLISH;
 	struct request r;
 	sigset_t stop;
 

@@ -2,9 +2,11 @@
 /* backup: write a volume that is in use to a qcow2 file. */
 #include <stdio.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "../backup/job.h"
+#include "../backup/prune.h"
 #include "../backup/stamp.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
@@ -34,16 +36,24 @@ static int parse_options(const struct args *a, struct backup_options *o)
 		.dir = strcmp(a->pos[1], "-") ? a->pos[1] : NULL,
 		.full = a->opt[OPT_FULL],
 		.force = a->opt[OPT_FORCE],
-		.keep = keep ? args_count("--keep", keep, KEEP_MAX) : 0,
+		.dry_run = a->opt[OPT_DRY_RUN],
 	};
-	if (keep && !o->keep)
+	if (parse_keep(keep, KEEP_MAX, &o->keep))
 		return EXIT_USAGE;
+	if (o->dry_run && !keep)
+		return fail(EXIT_USAGE, "--dry-run shows what --keep would delete, so it needs that option");
 	if (!o->dir && (keep || every))
 		return fail(EXIT_USAGE, "--%s needs a directory", keep ? "keep" : "every");
 	if (!o->dir && isatty(STDOUT_FILENO))
 		return fail(EXIT_USAGE, "the standard output is a terminal; send it to a file or a pipe, or "
 			    "name a directory");
 	return every ? parse_every(every, &o->every) : EXIT_OK;
+}
+
+static int back_up(struct source *s, const struct backup_options *o)
+{
+	return !o->dry_run ? job_run(s, o) :
+	       prune_preview(o, s->uuid, source_is_snapshot(s) ? s->snapshot.time : (u64)time(NULL));
 }
 
 static int back_up_snapshot(struct target *t, const struct backup_options *o)
@@ -58,7 +68,7 @@ static int back_up_snapshot(struct target *t, const struct backup_options *o)
 		return EXIT_ERROR;
 	return target_connect(t, false) ?: pool_open(t->pool, t->nl, pool) ?:
 	       snapshot_find(t->pool, &snap) ?: snapshot_find_source(t->pool, &snap, &source) ?:
-	       job_run(&source, o);
+	       back_up(&source, o);
 }
 
 /* The timer may run on all machines.  But a wrong name must not pass on all of them. */
@@ -81,13 +91,13 @@ static int back_up_volume(struct target *t, const struct backup_options *o)
 	int ret = target_connect(t, false) ?: name ? pooled_check_name(name, EXIT_ERROR) : EXIT_OK;
 	struct source source;
 
-	if (!ret && o->every && name) {
+	if (!ret && o->every && !o->dry_run && name) {
 		/* This comes first, so that the alert fires if no backup ever succeeds. */
 		stamp_expect(name, o->every);
 		if (source_is_elsewhere(t))
 			return leave_to_others(t, name);
 	}
-	return ret ?: source_find(&source, t) ?: job_run(&source, o);
+	return ret ?: source_find(&source, t) ?: back_up(&source, o);
 }
 
 static int run_backup(struct target *t, const struct args *a)
@@ -102,6 +112,7 @@ static int run_backup(struct target *t, const struct args *a)
 static const struct opt backup_opts[] = {
 	{ OPT_FULL, "full", NULL, "begin a new chain, with a file that needs no other", FOR_ALL },
 	{ OPT_KEEP, "keep", "N", "then delete the chains that the newest N backups do not need", FOR_ALL },
+	{ OPT_DRY_RUN, "dry-run", NULL, "make no backup, and show what --keep would delete after one", FOR_ALL },
 	{ OPT_EVERY, "every", "TIME", "do nothing if this period, such as 1d, has its backup", FOR_ALL },
 	{ OPT_FORCE, "force", NULL, "store lost blocks as zeros, and list them", FOR_ALL },
 	OPT_END
@@ -128,6 +139,9 @@ const struct verb backup_verb = {
 	"\n"
 	"NAME may be POOL/NAME@SNAP, on a machine that has this snapshot. It continues the\n"
 	"volume's chain, unless it is older than the last backup.\n"
+	"\n"
+	"--keep also takes ages, as in hourly=24,daily=7,weekly=4,monthly=12. It then keeps one\n"
+	"backup of each such period, and the files that this one needs.\n"
 	"\n"
 	"With --every, all machines that share DIR may run the command, and one of them makes\n"
 	"the backup. Days begin at midnight. It also reads each file again every six days, and\n"

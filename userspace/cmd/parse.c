@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "../lib/error.h"
+#include "../lib/retention.h"
 #include "../lib/text.h"
 #include "../module/node.h"
 #include "../module/pooled.h"
@@ -46,4 +47,34 @@ int parse_snapshot_in(const struct pool *p, const char *text, struct pool_snapsh
 	return parse_snapshot(text, pool, snap) ?: !strcmp(pool, p->name) ? EXIT_OK :
 	       fail(EXIT_USAGE, "%s is not in the pool '%s', and one command works in one pool", text,
 		    p->name);
+}
+
+static int parse_rule(char *rule, u32 most, struct retention *keep)
+{
+	static const struct { const char *name; } kinds[PERIODS] = {
+		[HOURLY] = { "hourly" }, [DAILY] = { "daily" }, [WEEKLY] = { "weekly" },
+		[MONTHLY] = { "monthly" },
+	};
+	const char *name = strchr(rule, '=') ? strsep(&rule, "=") : NULL;
+	u32 *count = &keep->last;
+
+	if (name && !find_named(kinds, name))
+		return fail(EXIT_USAGE, "--keep knows hourly, daily, weekly and monthly, not '%s'", name);
+	if (name)
+		count = &keep->periods[find_named(kinds, name) - kinds];
+	if (*count)
+		return fail(EXIT_USAGE, "--keep has %s twice", name ?: "a plain number");
+	*count = args_count(name ? FORMAT("%s in --keep", name) : "--keep", rule, most);
+	return *count ? EXIT_OK : EXIT_USAGE;
+}
+
+int parse_keep(const char *text, u32 most, struct retention *keep)
+{
+	char *rest = text ? strdupa(text) : NULL;
+	int ret = EXIT_OK;
+
+	*keep = (struct retention){ .text = text };
+	while (rest && !ret)
+		ret = parse_rule(strsep(&rest, ","), most, keep);
+	return ret;
 }

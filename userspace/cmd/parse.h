@@ -22,4 +22,8 @@ int parse_snapshot_in(const struct pool *p, const char *text, struct pool_snapsh
 	  "go on even if the volume is in use; unfinished I/O on this machine fails", FOR_ALL }
 enum down_mode parse_down_mode(const struct args *a);
 
+/* The value of --keep, such as "7" or "daily=7,monthly=12", or NULL.  Return an exit code. */
+struct retention;
+int parse_keep(const char *text, u32 most, struct retention *keep);
+
 #endif /* RAFTBLK_TOOL_PARSE_H */

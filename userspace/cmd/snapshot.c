@@ -176,22 +176,28 @@ static int parse_new(const struct pool *p, const char *text, bool in_series,
 		    snap->name, RAFTBLK_NAME_LEN - 1 - STAMP_LEN);
 }
 
-/* 0 without the option, or after a message */
-static u32 parse_keep(const struct args *a)
+static int take(struct pool *p, struct pool_snapshot *snap, u32 nr,
+		struct snapshot_purpose purpose, bool dry_run)
 {
-	return a->opt[OPT_KEEP] ? args_count("--keep", a->opt[OPT_KEEP], KEEP_MAX) : 0;
+	int ret;
+
+	if (dry_run)
+		return snapshots_preview(p, snap, nr, &purpose.keep);
+	ret = snapshots_take(p, snap, nr, purpose);
+	return ret || !purpose.keep.text ? ret : snapshots_prune(p, snap, nr, &purpose.keep);
 }
 
 static int create_in(const struct target *t, const struct args *a)
 {
 	struct pool_snapshot snap[MOMENT_VOLUMES];
-	u32 nr = a->nr_pos - 1, keep = parse_keep(a);
-	int ret = pool_check_member(t->pool);
+	struct snapshot_purpose purpose = { };
+	int ret = parse_keep(a->opt[OPT_KEEP], KEEP_MAX, &purpose.keep) ?:
+		  pool_check_member(t->pool);
+	u32 nr = a->nr_pos - 1;
 
 	for (u32 i = 0; !ret && i < nr; i++)
-		ret = parse_new(t->pool, a->pos[i + 1], keep, snap, &snap[i]);
-	ret = ret ?: snapshots_take(t->pool, snap, nr, (struct snapshot_purpose){ .keep = keep });
-	return ret || !keep ? ret : snapshots_prune(t->pool, snap, nr, keep);
+		ret = parse_new(t->pool, a->pos[i + 1], purpose.keep.text, snap, &snap[i]);
+	return ret ?: take(t->pool, snap, nr, purpose, a->opt[OPT_DRY_RUN]);
 }
 
 static int rollback_in(const struct target *t, const struct args *a)
@@ -211,7 +217,7 @@ static const struct action {
 	int most;
 	int (*run)(const struct target *t, const struct args *a);
 } actions[] = {
-	{ "create", "POOL/NAME@SNAP... [--keep N]", MOMENT_VOLUMES, create_in },
+	{ "create", "POOL/NAME@SNAP... [--keep N [--dry-run]]", MOMENT_VOLUMES, create_in },
 	{ "list", "POOL[/NAME] [--json]", 1, list_in },
 	{ "delete", "POOL/NAME@SNAP... [--on NODE]", MOMENT_VOLUMES, delete_in },
 	{ "rollback", "POOL/NAME@SNAP [--force]", 1, rollback_in },
@@ -222,15 +228,17 @@ static int run_snapshot(struct target *t, const struct args *a)
 	const struct action *action = find_named(actions, a->pos[0]);
 	char pool[RAFTBLK_NAME_LEN];
 	struct pool_snapshot first;
+	struct retention keep;
 
 	if (!action)
 		return fail(EXIT_USAGE, "unknown action '%s'; try create, list, delete or rollback", a->pos[0]);
 	if (a->nr_pos < 2 || a->nr_pos > 1 + action->most ||
 	    (a->opt[OPT_KEEP] && action->run != create_in) ||
+	    (a->opt[OPT_DRY_RUN] && !a->opt[OPT_KEEP]) ||
 	    (a->opt[OPT_ON] && action->run != delete_in) ||
 	    (a->opt[OPT_FORCE] && action->run != rollback_in))
 		return fail(EXIT_USAGE, "usage: raftblk snapshot %s %s", action->name, action->args);
-	if (a->opt[OPT_KEEP] && !parse_keep(a))
+	if (parse_keep(a->opt[OPT_KEEP], KEEP_MAX, &keep))
 		return EXIT_USAGE;
 	if (action->run != list_in) {
 		if (parse_snapshot(a->pos[1], pool, &first))
@@ -242,6 +250,7 @@ static int run_snapshot(struct target *t, const struct args *a)
 
 static const struct opt snapshot_opts[] = {
 	{ OPT_KEEP, "keep", "N", "add the time to the name, and keep only the newest N of that name", FOR_ALL },
+	{ OPT_DRY_RUN, "dry-run", NULL, "take none, and show what --keep would delete after one", FOR_ALL },
 	{ OPT_ON, "on", "NODE", "delete only on this machine, to make room there", FOR_ALL },
 	{ OPT_FORCE, "force", NULL, "roll back even if the volume has fewer copies afterwards", FOR_ALL },
 	OPT_DEF_JSON,
@@ -267,6 +276,9 @@ const struct verb snapshot_verb = {
 	"For a rollback, no machine may have the volume open. Its present state is kept as the\n"
 	"snapshot before-rollback-TIME. Then its mounts and its service start again, unless\n"
 	"the service is paused. If the command is interrupted, run it again.\n"
+	"\n"
+	"--keep also takes ages, as in hourly=24,daily=7,weekly=4,monthly=12. It then keeps the\n"
+	"first snapshot of each such period, and the newest.\n"
 	"\n"
 	"The unit raftblk-snapshot@$(systemd-escape POOL/NAME).timer takes one each hour, and\n"
 	"keeps 24.\n"

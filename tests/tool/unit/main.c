@@ -88,6 +88,7 @@ int main(int argc, char **argv)
 	test_layout();
 	test_founder();
 	test_snapshot();
+	test_retention();
 	test_room();
 	test_catalog();
 	test_token();

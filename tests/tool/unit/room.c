@@ -62,8 +62,9 @@ static void begin(void)
 static u32 takers(u32 keep, bool rollback)
 {
 	struct pool_snapshot next = { "db", "auto-2", .series = keep ? 4 : 0, .uuid = { 3 } };
+	struct snapshot_purpose purpose = { .keep.last = keep, .rollback = rollback };
 
-	if (order_snapshot(&c, &s, &next, (struct snapshot_purpose){ keep, rollback, false }))
+	if (order_snapshot(&c, &s, &next, purpose))
 		return 0;
 	return c.record[--c.nr].snapshot.nr_takers;
 }

@@ -25,6 +25,9 @@ void test_lvm_report(void);
 /* founder.c */
 void test_founder(void);
 
+/* retention.c */
+void test_retention(void);
+
 /* room.c */
 void test_room(void);
 

@@ -160,8 +160,12 @@ int snapshot_find_source(struct pool *p, const struct pool_snapshot *snap, struc
 int snapshot_delete(struct pool *p, struct pool_snapshot *snap);
 /* Free the @nr snapshots on @machine alone.  Others have to keep them. */
 int snapshots_give_up(struct pool *p, const struct pool_snapshot *snap, u32 nr, u32 machine);
-/* Keep only the newest @keep in the series of each of @snap. */
-int snapshots_prune(struct pool *p, const struct pool_snapshot *snap, u32 nr, u32 keep);
+/* Delete what @keep does not name in the series of each of @snap. */
+int snapshots_prune(struct pool *p, const struct pool_snapshot *snap, u32 nr,
+		    const struct retention *keep);
+/* Print what that would delete if @snap were taken now.  Only @p->catalog changes. */
+int snapshots_preview(struct pool *p, struct pool_snapshot *snap, u32 nr,
+		      const struct retention *keep);
 /* Wait until the machines that answer have freed all snapshots that are deleted or given up. */
 void snapshots_await_freed(struct pool *p);
 

@@ -2,9 +2,11 @@
 /* Deleting snapshots, by name, on one machine, or as the oldest of a series. */
 #include <errno.h>
 #include <stdio.h>
+#include <time.h>
 
 #include "../../lib/clock.h"
 #include "../../lib/error.h"
+#include "../../lib/random.h"
 #include "../../lib/terminal.h"
 #include "../local/store.h"
 #include "../plan/snapshot.h"
@@ -89,7 +91,7 @@ int snapshots_give_up(struct pool *p, const struct pool_snapshot *snap, u32 nr, 
 struct pruning {
 	const struct pool_snapshot *snap;
 	u32 nr;
-	u32 keep;
+	const struct retention *keep;
 	bool pruned[CATALOG_RECORDS];
 };
 
@@ -99,21 +101,56 @@ static int enter_pruning(struct pool *p, void *arg)
 
 	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT)
 		c->pruned[r - p->catalog->record] = r->snapshot.state != SNAPSHOT_DELETED;
-	for (u32 i = 0; i < c->nr; i++)
-		order_snapshot_prune(p->catalog, &c->snap[i], c->keep);
+	for (u32 i = 0; i < c->nr; i++) {
+		if (retention_is_by_age(c->keep))
+			order_snapshot_prune_by_age(p->catalog, &c->snap[i], c->keep);
+		else
+			order_snapshot_prune(p->catalog, &c->snap[i], c->keep->last);
+	}
 	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT)
 		c->pruned[r - p->catalog->record] &= r->snapshot.state == SNAPSHOT_DELETED;
 	return EXIT_OK;
 }
 
-int snapshots_prune(struct pool *p, const struct pool_snapshot *snap, u32 nr, u32 keep)
+static u32 tell_pruned(const struct pool *p, const struct pruning *c, FILE *to, const char *verb)
+{
+	u32 nr = 0;
+
+	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT) {
+		if (!c->pruned[r - p->catalog->record])
+			continue;
+		fprintf(to, "%s/%s@%s %s deleted, because of --keep %s\n", p->name, r->snapshot.volume,
+			r->snapshot.name, verb, c->keep->text);
+		nr++;
+	}
+	return nr;
+}
+
+int snapshots_prune(struct pool *p, const struct pool_snapshot *snap, u32 nr,
+		    const struct retention *keep)
 {
 	struct pruning c = { .snap = snap, .nr = nr, .keep = keep };
 	int ret = store_change(p, enter_pruning, &c);
 
-	catalog_for_each(r, p->catalog, RECORD_SNAPSHOT)
-		if (!ret && c.pruned[r - p->catalog->record])
-			fprintf(stderr, "%s/%s@%s is deleted, because of --keep %u\n", p->name,
-				r->snapshot.volume, r->snapshot.name, keep);
+	if (!ret)
+		tell_pruned(p, &c, stderr, "is");
+	return ret;
+}
+
+int snapshots_preview(struct pool *p, struct pool_snapshot *snap, u32 nr,
+		      const struct retention *keep)
+{
+	int ret = store_read(p);
+
+	for (struct pool_snapshot *s = snap; !ret && s < snap + nr; s++) {
+		struct pruning c = { .snap = s, .nr = 1, .keep = keep };
+
+		random_uuid(s->uuid);
+		s->time = time(NULL) * 1000000000ULL;
+		ret = pool_refused(p, s->volume, snapshot_imagine(p->catalog, s)) ?:
+		      enter_pruning(p, &c);
+		if (!ret && !tell_pruned(p, &c, stdout, "would be"))
+			printf("%s/%s: the next snapshot would delete nothing\n", p->name, s->volume);
+	}
 	return ret;
 }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "../../lib/error.h"
 #include "room.h"
 #include "snapshot.h"
 #include "witness.h"
@@ -112,6 +114,36 @@ static u32 count_newer(const struct catalog *c, const struct pool_snapshot *than
 	return nr;
 }
 
+static int by_serial(const void *a, const void *b)
+{
+	const struct pool_snapshot *const *one = a, *const *other = b;
+
+	return ((*one)->serial > (*other)->serial) - ((*one)->serial < (*other)->serial);
+}
+
+/* Put those of the series before @newest into @old that @keep does not name.  Return how many. */
+static u32 find_expired(const struct catalog *c, const struct pool_snapshot *newest,
+			const struct retention *keep, const struct pool_snapshot **old)
+{
+	struct dated *dated __free = zalloc((c->nr + 1) * sizeof(*dated));
+	u32 nr = 0, expired = 0;
+
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		if (in_series(&r->snapshot, newest) && r->snapshot.serial < newest->serial)
+			old[nr++] = &r->snapshot;
+	qsort(old, nr, sizeof(*old), by_serial);
+	for (u32 i = 0; i < nr; i++) {
+		dated[i].time = old[i]->time / 1000000000;
+		dated[i].sound = snapshot_count(old[i], TAKE_HAS);
+	}
+	dated[nr] = (struct dated){ .time = newest->time / 1000000000, .sound = true };
+	retention_decide(keep, dated, nr + 1);
+	for (u32 i = 0; i < nr; i++)
+		if (!dated[i].kept)
+			old[expired++] = old[i];
+	return expired;
+}
+
 /* ---- taking one ---- */
 
 /* LVM is left to apply its own limit, because a machine that fails here holds nobody up. */
@@ -135,6 +167,17 @@ enum unfit clone_unfit(const struct sight *s, const struct catalog *c, u32 machi
 	return why ?: room_lvm_refuses(m) ? UNFIT_FULL : FIT;
 }
 
+static bool frees_expired(const struct catalog *c, const struct pool_snapshot *next,
+			  const struct retention *keep, u32 machine)
+{
+	const struct pool_snapshot *old[CATALOG_RECORDS];
+
+	for (u32 i = find_expired(c, next, keep, old); i--;)
+		if (snapshot_taker(old[i], machine))
+			return true;
+	return false;
+}
+
 /* Will @machine free an older snapshot of the series, once @next is good? */
 static bool frees_older(const struct catalog *c, const struct pool_snapshot *next, u32 keep,
 			u32 machine)
@@ -154,7 +197,9 @@ static bool may_take(const struct catalog *c, const struct sight *s, u32 machine
 		return true;
 	if (clone_unfit(s, c, machine, snap))
 		return false;
-	return purpose.rollback || frees_older(c, snap, purpose.keep, machine);
+	if (retention_is_by_age(&purpose.keep))
+		return frees_expired(c, snap, &purpose.keep, machine);
+	return purpose.rollback || frees_older(c, snap, purpose.keep.last, machine);
 }
 
 static u64 next_serial(const struct catalog *c)
@@ -206,6 +251,20 @@ int order_snapshot(struct catalog *c, const struct sight *s, const struct pool_s
 		return snap.nr_takers ? -ENOSPC : -EHOSTDOWN;
 	r->snapshot = snap;
 	return 0;
+}
+
+int snapshot_imagine(struct catalog *c, struct pool_snapshot *wish)
+{
+	struct record *r;
+
+	if (!catalog_named(c, wish->volume))
+		return -ENOENT;
+	wish->state = SNAPSHOT_GOOD;
+	wish->serial = next_serial(c);
+	r = catalog_add(c, RECORD_SNAPSHOT);
+	if (r)
+		r->snapshot = *wish;
+	return r ? 0 : -ENOSPC;
 }
 
 bool order_take(struct catalog *c, const u8 *uuid, u32 machine, enum take take)
@@ -295,6 +354,18 @@ void order_snapshot_prune(struct catalog *c, const struct pool_snapshot *newest,
 	catalog_for_each(r, c, RECORD_SNAPSHOT)
 		if (in_series(&r->snapshot, newest) && count_newer(c, &r->snapshot, newest) >= keep)
 			order_snapshot_delete(c, r->snapshot.uuid);
+}
+
+void order_snapshot_prune_by_age(struct catalog *c, const struct pool_snapshot *newest,
+				 const struct retention *keep)
+{
+	const struct pool_snapshot *old[CATALOG_RECORDS], *now = catalog_snapshot(c, newest->uuid);
+
+	/* Somebody may have deleted it meanwhile. */
+	if (!now || now->state != SNAPSHOT_GOOD)
+		return;
+	for (u32 i = find_expired(c, newest, keep, old); i--;)
+		order_snapshot_delete(c, old[i]->uuid);
 }
 
 /* ---- what tend says ---- */

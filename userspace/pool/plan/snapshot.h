@@ -6,6 +6,7 @@
 #ifndef RAFTBLK_TOOL_POOL_SNAPSHOT_H
 #define RAFTBLK_TOOL_POOL_SNAPSHOT_H
 
+#include "../../lib/retention.h"
 #include "choose.h"
 #include "memory.h"
 
@@ -38,12 +39,12 @@ enum unfit clone_unfit(const struct sight *s, const struct catalog *c, u32 machi
 
 /**
  * struct snapshot_purpose - what the command frees after the snapshot
- * @keep: all but so many of its series; 0 without a series
+ * @keep: the rest of its series; zeros without a series
  * @rollback: the volume, whose blocks pass to the snapshot
  * @hidden: the command deletes the snapshot again, so the user is not told of it
  */
 struct snapshot_purpose {
-	u32 keep;
+	struct retention keep;
 	bool rollback, hidden;
 };
 
@@ -73,6 +74,11 @@ int order_snapshot_give_up(struct catalog *c, const struct sight *s, const u8 *u
 
 /* Keep the last @keep of a series up to @newest, and delete the older ones.  These may be many. */
 void order_snapshot_prune(struct catalog *c, const struct pool_snapshot *newest, u32 keep);
+void order_snapshot_prune_by_age(struct catalog *c, const struct pool_snapshot *newest,
+				 const struct retention *keep);
+
+/* Enter @wish as if it had been taken.  Do not store @c afterwards.  -ENOENT, -ENOSPC: as above */
+int snapshot_imagine(struct catalog *c, struct pool_snapshot *wish);
 
 /* What a machine says about itself.  It never goes back.  Return whether it has come to @take. */
 bool order_take(struct catalog *c, const u8 *uuid, u32 machine, enum take take);
