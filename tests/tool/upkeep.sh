@@ -101,4 +101,32 @@ for wrong in 90 9000 -9000; do
 	same "and takes nothing" "$(numbers | cut -c -${#before})" "$before"
 done
 
+# ---- a full target ----
+
+# Run a command while the directory is on a filesystem with room for 32 KiB more.
+cat > cramped <<'END'
+set -e
+mv dir before && mkdir dir && mount -t tmpfs none dir && cp -a before/. dir && rm -r before
+mount -o "remount,size=$(($(du -sk dir | cut -f 1) + 32))k" dir
+"$@" || status=$?
+cp -a dir after && umount dir && rmdir dir && mv after dir
+exit "${status:-0}"
+END
+cramped() { day "$1" 0 unshare --user --map-root-user --mount sh cramped; }
+reset
+KEEP=35 refused "a full target, and --keep needs all" 1 "No space left" cramped 64
+KEEP=daily=90 refused "or its ages do" 1 "No space left" cramped 64
+same "so all stay" "$(numbers)" "$(echo {1..64})"
+KEEP=34 check "one less frees the first chain" cramped 64
+same "and only that" "$(numbers)" "$(echo {31..65})"
+check "the new backup restores" restores dir model
+reset
+check "a full target, and --keep by age" cramped 64
+same "it ends as with room" "$(numbers)" "$(echo 1 {31..50} {61..65})"
+reset && rot 0061.qcow2 && rot 0031.qcow2 && "$RAFTBLK" backups dir --check &> /dev/null
+KEEP=1 refused "the last good chain does not make room" 1 "No space left" cramped 64
+reset && fresh
+KEEP=1 refused "nor do the chains of another volume" 1 "No space left" cramped 64
+same "they stay" "$(numbers)" "$(echo {1..64})"
+
 end

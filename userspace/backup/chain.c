@@ -194,7 +194,7 @@ int chain_open(struct chain *c, const struct backup_options *o, const char *name
 	u8 uuid[16];
 	int ret;
 
-	*c = (struct chain){ .path = path, .dir = -1, .lock = -1 };
+	*c = (struct chain){ .path = path, .keep = &o->keep, .dir = -1, .lock = -1 };
 	/* On some network filesystems, a lock does not keep other machines out. */
 	random_uuid(uuid);
 	snprintf(c->part, sizeof(c->part), PART_PREFIX "%s", format_uuid(uuid, unique));
@@ -247,17 +247,17 @@ static int create(const struct chain *c, const char *file, struct sink *out)
 {
 	int fd = openat(c->dir, file, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0400);
 
+	out->error = fd < 0 ? errno : 0;
 	return fd < 0 ? fail(code_of(errno), "cannot write to %s: %m", c->path) :
 	       sink_to_file(out, fd, c->path);
 }
 
-static int write_text(const struct chain *c, const char *file, const char *text)
+static int write_text(const struct chain *c, const char *file, const char *text, struct sink *out)
 {
 	char sum[SINK_SUM_TEXT];
-	struct sink out;
 
-	return create(c, file, &out) ?: sink_write(&out, text, strlen(text)) ?:
-	       sink_close_file(&out, sum);
+	return create(c, file, out) ?: sink_write(out, text, strlen(text)) ?:
+	       sink_close_file(out, sum);
 }
 
 static int lost(const struct chain *c, const char *why)
@@ -265,25 +265,41 @@ static int lost(const struct chain *c, const char *why)
 	return fail(EXIT_ERROR, "the new file in %s %s; was the directory removed?", c->path, why);
 }
 
-int chain_write(struct chain *c, struct frozen *from, const struct image_request *req)
+static int write_files(struct chain *c, struct frozen *from, const struct image_request *req,
+		       struct sink *out)
 {
 	char sum[SINK_SUM_TEXT], backing[BACKING_NAME], text[SUMS_TEXT], links[SUMS_TEXT];
 	struct label l;
-	struct sink out;
 	const char *why;
 	int ret;
 
-	if (c->why_full[0])
-		fprintf(stderr, "This backup is full, because %s.\n", c->why_full);
-	ret = create(c, c->part, &out) ?: image_write(from, req, &c->base, &out, &c->earns_note) ?:
-	      sink_close_file(&out, sum);
+	ret = create(c, c->part, out) ?: image_write(from, req, &c->base, out, &c->earns_note) ?:
+	      sink_close_file(out, sum);
 	why = ret ? NULL : read_head(c, c->part, &l, backing);
 	if (ret || why)
 		return ret ?: lost(c, why);
 	sums_text(text, sum, c->file);
 	sums_links_text(links, sum, c->file, &c->below);
-	ret = l.depth ? write_text(c, c->links_part, links) : EXIT_OK;
-	return ret ?: write_text(c, c->sum_part, text);
+	ret = l.depth ? write_text(c, c->links_part, links, out) : EXIT_OK;
+	return ret ?: write_text(c, c->sum_part, text, out);
+}
+
+int chain_write(struct chain *c, struct frozen *from, const struct image_request *req)
+{
+	struct sink out = { };
+	int ret;
+
+	if (c->why_full[0])
+		fprintf(stderr, "This backup is full, because %s.\n", c->why_full);
+	ret = write_files(c, from, req, &out);
+	if (!ret || !c->keep->text || (out.error != ENOSPC && out.error != EDQUOT))
+		return ret;
+	sink_abandon_file(&out);
+	chain_discard(c);
+	if (!prune_for_room(c->path, from->find.super.uuid, c->keep))
+		return ret;
+	fputs("That has made room, so the backup begins again.\n", stderr);
+	return write_files(c, from, req, &out);
 }
 
 static int give_name(const struct chain *c, const char *part, const char *file)

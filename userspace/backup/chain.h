@@ -15,6 +15,7 @@
 
 /**
  * struct chain - a directory that is locked for the next backup
+ * @keep: what has to stay if room is short
  * @dir, @lock: file descriptors
  * @note: the path of this machine's note about the directory
  * @newest: the label of its newest file, or zeros.  Its time is 0 if the file does not count
@@ -27,6 +28,7 @@
  */
 struct chain {
 	const char *path;
+	const struct retention *keep;
 	int dir;
 	int lock;
 	char note[NOTE_PATH];
@@ -57,7 +59,10 @@ int chain_abandon(struct chain *c, const char *why);
  */
 bool chain_is_due(const struct chain *c, const char *uuid, u32 every, u64 now);
 
-/* Write the next file and its checksums.  They do not get their names yet. */
+/*
+ * Write the next file and its checksums.  They do not get their names yet.  If the directory is
+ * full, delete what --keep allows, and try once more.
+ */
 int chain_write(struct chain *c, struct frozen *from, const struct image_request *req);
 
 /*

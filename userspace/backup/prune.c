@@ -152,7 +152,7 @@ static int check_neighbours(const struct pruning *p, const struct backup *from)
 static int delete_file(const struct inventory *inv, const char *file)
 {
 	return !unlinkat(inv->dir, file, 0) || errno == ENOENT ? EXIT_OK :
-	       fail(code_of(errno), "the backup is made, but --keep cannot delete %s/%s: %m", inv->path, file);
+	       fail(code_of(errno), "--keep cannot delete %s/%s: %m", inv->path, file);
 }
 
 /* In this order, an interruption leaves a shorter chain, whose labels let the next run go on. */
@@ -249,6 +249,20 @@ int prune_chains(const char *path, const char *newest_file, const struct retenti
 		return fail(REFUSED(DAMAGED), "%s/%s cannot be restored, so --keep deletes nothing; see "
 			    "'raftblk backups'", path, newest_file);
 	return p.newest->label.lost_sectors ? EXIT_OK : prune(&p);
+}
+
+bool prune_for_room(const char *path, const u8 *uuid, const struct retention *keep)
+{
+	struct inventory inv __inventory_close = { };
+	struct pruning p = { .inv = &inv, .keep = keep };
+
+	if (inventory_open(&inv, path))
+		return false;
+	inventory_for_each(b, &inv)
+		if (!backup_obstacle(b) && !b->label.lost_sectors &&
+		    !memcmp(b->label.moment.uuid, uuid, sizeof(b->label.moment.uuid)))
+			p.newest = b;
+	return p.newest && !prune(&p) && p.deleted;
 }
 
 /* Add the file that the next backup would write. */

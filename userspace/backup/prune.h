@@ -12,7 +12,13 @@
  */
 int prune_chains(const char *path, const char *newest_file, const struct retention *keep);
 
-/* Print what that would delete after a backup of the volume @uuid at @time.  Change nothing. */
+/*
+ * The same before a backup of the volume @uuid, as of its last good one.  Later files stay, and so
+ * does all that they need.  Return whether something was deleted, and nothing has failed.
+ */
+bool prune_for_room(const char *path, const u8 *uuid, const struct retention *keep);
+
+/* Print what prune_chains() would delete after a backup of the volume @uuid at @time. */
 int prune_preview(const struct backup_options *o, const char *uuid, u64 time);
 
 /*

@@ -7,8 +7,9 @@
 #include "../lib/error.h"
 #include "sink.h"
 
-static int cannot_write(const struct sink *s)
+static int cannot_write(struct sink *s)
 {
+	s->error = errno;
 	return fail(EXIT_ERROR, "cannot write to %s: %m", s->name);
 }
 
@@ -54,8 +55,20 @@ static void to_hex(const u8 *digest, char sum[SINK_SUM_TEXT])
 int sink_close_file(struct sink *s, char sum[SINK_SUM_TEXT])
 {
 	to_hex(gcry_md_read(s->hash, GCRY_MD_SHA256), sum);
+	if (fsync(s->fd))
+		return cannot_write(s);
 	gcry_md_close(s->hash);
-	return fsync(s->fd) || close(s->fd) ? cannot_write(s) : EXIT_OK;
+	s->hash = NULL;
+	return close(s->fd) ? cannot_write(s) : EXIT_OK;
+}
+
+void sink_abandon_file(struct sink *s)
+{
+	if (!s->hash)
+		return;
+	gcry_md_close(s->hash);
+	s->hash = NULL;
+	close(s->fd);
 }
 
 void sink_sum(const void *buf, size_t len, char sum[SINK_SUM_TEXT])

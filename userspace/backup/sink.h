@@ -11,11 +11,13 @@
  * struct sink - an open target
  * @name: for messages
  * @hash: NULL unless it is a new file of our own.  That gets a checksum, and holes for zeros
+ * @error: the errno of a failed write
  */
 struct sink {
 	int fd;
 	const char *name;
 	struct gcry_md_handle *hash;
+	int error;
 };
 
 /* The functions that return an int return EXIT_OK or an exit code. */
@@ -27,6 +29,9 @@ int sink_write_zeros(struct sink *s, const void *buf, size_t len);
 
 /* Make a file durable and close it.  @sum gets its SHA-256 in hex. */
 int sink_close_file(struct sink *s, char sum[SINK_SUM_TEXT]);
+
+/* Close a file after an error, unless that is done.  Until then it takes its room. */
+void sink_abandon_file(struct sink *s);
 
 /* Get the SHA-256 of @buf in hex. */
 void sink_sum(const void *buf, size_t len, char sum[SINK_SUM_TEXT]);
