@@ -101,6 +101,10 @@ for wrong in 90 9000 -9000; do
 	same "and takes nothing" "$(numbers | cut -c -${#before})" "$before"
 done
 
+begin && days 0 2 &> /dev/null
+for hour in 1 2 3 4; do KEEP=4 timer 9000 $hour && KEEP=4 timer 2 $hour; done &> /dev/null
+same "two machines whose clocks differ do not take turns" "$(numbers)" "1 2 3 4"
+
 # ---- a full target ----
 
 # Run a command while the directory is on a filesystem with room for 32 KiB more.

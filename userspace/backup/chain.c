@@ -216,11 +216,19 @@ int chain_open(struct chain *c, const struct backup_options *o, const char *name
 	return ret;
 }
 
-/* With an age instead, backups would come later each day, and a clock that was ahead stop them. */
+/*
+ * With an age instead, backups would come later each day, and a clock that was ahead stop them.
+ * The whole chain counts.  Otherwise two machines whose clocks differ would make a backup each
+ * hour, and --keep would soon have deleted all earlier days.
+ */
 bool chain_is_due(const struct chain *c, const char *uuid, u32 every, u64 now)
 {
-	return !every || !c->newest.time || strcmp(UUID_TEXT(c->newest.moment.uuid), uuid) ||
-	       period_number(c->newest.time, every) != period_number(now, every);
+	if (!every || !c->newest.time || strcmp(UUID_TEXT(c->newest.moment.uuid), uuid))
+		return true;
+	for (u32 i = 0; i < c->base.nr; i++)
+		if (period_number(c->base.label[i].time, every) == period_number(now, every))
+			return false;
+	return period_number(c->newest.time, every) != period_number(now, every);
 }
 
 void chain_discard(const struct chain *c)

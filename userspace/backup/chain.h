@@ -54,8 +54,8 @@ int chain_open(struct chain *c, const struct backup_options *o, const char *name
 int chain_abandon(struct chain *c, const char *why);
 
 /*
- * Is the newest file of another volume than @uuid, or of another period than @now?  A period has
- * @every seconds of local time.
+ * Is the newest chain of another volume than @uuid, or has it no file of the period of @now?  A
+ * period has @every seconds of local time.
  */
 bool chain_is_due(const struct chain *c, const char *uuid, u32 every, u64 now);
 
