@@ -27,7 +27,8 @@ check "backups: the defaults" \
 	has raftblk-backup@tank-db.service Environment DIR=/backup/tank/db EVERY=1d KEEP=30
 check "backups: the page's commands" follow timers.md
 check "backups: they last a year" \
-	has raftblk-backup@tank-db.service Environment DIR=/backup/tank/db EVERY=1d KEEP=daily=30,monthly=12
+	has raftblk-backup@tank.service "Command Line" \
+	'raftblk backup tank /backup/tank --every 1d --keep daily=30,monthly=12 --except "tmp-*"'
 check "snapshots: the page's commands" follow snapshots.md
 check "snapshots: 90 are kept" has raftblk-snapshot@tank-db.service Environment KEEP=90
 check "snapshots: one each day, and no longer each hour" \

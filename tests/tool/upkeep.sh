@@ -105,6 +105,19 @@ begin && days 0 2 &> /dev/null
 for hour in 1 2 3 4; do KEEP=4 timer 9000 $hour && KEEP=4 timer 2 $hour; done &> /dev/null
 same "two machines whose clocks differ do not take turns" "$(numbers)" "1 2 3 4"
 
+# ---- the directory of a pool ----
+
+mkdir -p pool/{empty,lost+found} && cp -a dir pool/db && cp -a dir pool/gone && touch pool/notes
+check "it lists each volume" "$RAFTBLK" backups pool
+same "that has backups" "$(grep : out | grep -v qcow2 | xargs)" "pool/db: pool/gone:"
+rot ../pool/db/0002.qcow2
+"$RAFTBLK" backups pool --check --json > out 2> err
+result $(($? != 1)) "damage in one of them fails the check"
+same "which goes on" "$(python3 -c 'import json
+print(*(b["directory"] for b in json.load(open("out")) if b["state"] == "good"))')" "db gone gone gone gone"
+rm -r pool/{db,gone}
+refused "no volume has any" 1 "has no backups" "$RAFTBLK" backups pool
+
 # ---- a full target ----
 
 # Run a command while the directory is on a filesystem with room for 32 KiB more.

@@ -36,6 +36,12 @@ refused "snapshot: --keep 0" 2 "--keep is a number" "$RAFTBLK" snapshot create t
 for bad in yearly=1 daily=0 daily= daily=1,daily=2 3,4 "daily=1," 7d ""; do
 	refused "snapshot: --keep $bad" 2 "--keep" "$RAFTBLK" snapshot create tank/db@a --keep "$bad"
 done
+refused "snapshot: --every for a volume" 2 "for a whole pool" \
+	"$RAFTBLK" snapshot create tank/db@a --keep 1 --every 1h
+refused "snapshot: a pool, and a long name" 2 "15 characters" \
+	"$RAFTBLK" snapshot create tank@sixteen-letters. --keep 1
+refused "snapshot: a pool is not deleted from" 2 "usage:" "$RAFTBLK" snapshot delete tank@a --keep 1
+refused "backup: --except for a volume" 2 "for a pool" "$RAFTBLK" backup tank/db . --except a
 refused "snapshot: --dry-run alone" 2 "usage:" "$RAFTBLK" snapshot delete tank/db@a --dry-run
 refused "backup: --dry-run alone" 2 "needs that option" "$RAFTBLK" backup tank/db . --dry-run
 refused "snapshot: --keep elsewhere" 2 "usage:" "$RAFTBLK" snapshot delete tank/db@a --keep 1

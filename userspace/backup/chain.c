@@ -15,6 +15,7 @@
 #include "../lib/text.h"
 #include "chain.h"
 #include "check.h"
+#include "folder.h"
 #include "prune.h"
 
 #define PART_PREFIX	".raftblk-part-"
@@ -49,14 +50,18 @@ static int await_lock(const struct chain *c, u32 seconds)
 }
 
 /* NFS locks only a file that is open for writing. */
-static int lock_dir(struct chain *c, u32 seconds)
+static int lock_dir(struct chain *c, const struct backup_options *o)
 {
 	int err;
 
 	c->lock = openat(c->dir, LOCK_NAME, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
 	if (c->lock < 0)
 		return fail(code_of(errno), "cannot write to %s: %m", c->path);
-	err = await_lock(c, seconds);
+	err = await_lock(c, o->every && !o->parent ? max(o->every, LOCK_SECONDS) : 0);
+	if (err == -EWOULDBLOCK && o->every && o->parent) {
+		printf("%s is left to the backup that is writing there\n", c->path);
+		return EXIT_NOT_DUE;
+	}
 	if (err == -EWOULDBLOCK)
 		return fail(REFUSED(IN_PROGRESS), "another backup is writing to %s", c->path);
 	return err ? fail(EXIT_ERROR, "cannot lock %s: %s", c->path, strerror(-err)) : EXIT_OK;
@@ -200,8 +205,8 @@ int chain_open(struct chain *c, const struct backup_options *o, const char *name
 	snprintf(c->part, sizeof(c->part), PART_PREFIX "%s", format_uuid(uuid, unique));
 	snprintf(c->sum_part, sizeof(c->sum_part), PART_PREFIX "%s" SUM_SUFFIX, unique);
 	snprintf(c->links_part, sizeof(c->links_part), PART_PREFIX "%s.links", unique);
-	ret = open_dir(c) ?: lock_dir(c, o->every ? max(o->every, LOCK_SECONDS) : 0) ?:
-	      sweep(c, &newest) ?: prune_links(path);
+	ret = o->parent ? folder_prepare(o->parent, path) : EXIT_OK;
+	ret = ret ?: open_dir(c) ?: lock_dir(c, o) ?: sweep(c, &newest) ?: prune_links(path);
 	snprintf(c->file, sizeof(c->file), FILE_NAME, newest + 1);
 	note_path(c->note, notes, path);
 	c->base.path = path;

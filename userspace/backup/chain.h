@@ -12,6 +12,7 @@
 #include "sums.h"
 
 #define CHAIN_PART	64
+#define EXIT_NOT_DUE	101	/* this period has its backup, or another machine is making it */
 
 /**
  * struct chain - a directory that is locked for the next backup
@@ -44,8 +45,9 @@ struct chain {
 };
 
 /*
- * Lock the directory; with @o->every, wait for the lock.  Unless the backup of the volume @name is
- * to be full, check the newest chain.  @notes: the folder for notes.  Always call chain_close().
+ * Lock the directory.  With @o->every, wait for the lock; but for a whole pool, which has other
+ * volumes to go on with, return EXIT_NOT_DUE.  Unless the backup of the volume @name is to be full,
+ * check the newest chain.  @notes: the folder for notes.  Always call chain_close().
  */
 int chain_open(struct chain *c, const struct backup_options *o, const char *name,
 	       const char *notes);

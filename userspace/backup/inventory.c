@@ -147,7 +147,7 @@ void inventory_close(struct inventory *inv)
 int inventory_refuse_empty(const struct inventory *inv)
 {
 	return fail(REFUSED(NOT_FOUND), "%s has no backups; they have names such as 0001.qcow2. "
-		    "Subdirectories are not searched", inv->path);
+		    "Each volume has a directory of its own", inv->path);
 }
 
 /* ---- questions ---- */

@@ -5,6 +5,7 @@
  */
 #include <fcntl.h>
 #include <stdio.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "../lib/error.h"
@@ -12,6 +13,7 @@
 #include "../lib/terminal.h"
 #include "frozen.h"
 #include "job.h"
+#include "prune.h"
 #include "worker.h"
 
 #define ATTEMPTS	3
@@ -104,7 +106,7 @@ static int run(struct job *j)
 		    j->source->name, j->source->name);
 }
 
-int job_run(struct source *source, const struct backup_options *options)
+static int run_with_worker(struct source *source, const struct backup_options *options)
 {
 	struct job j = {
 		.source = source,
@@ -123,4 +125,12 @@ int job_run(struct source *source, const struct backup_options *options)
 		ret = take_step(&j, STEP_PRUNE);
 	worker_stop(&j.worker);
 	return ret == EXIT_NOT_DUE ? EXIT_OK : ret;
+}
+
+int job_run(struct source *source, const struct backup_options *options)
+{
+	u64 moment = source_is_snapshot(source) ? source->snapshot.time : (u64)time(NULL);
+
+	return options->dry_run ? prune_preview(options, source->uuid, moment) :
+	       run_with_worker(source, options);
 }

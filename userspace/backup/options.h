@@ -8,10 +8,12 @@
 /**
  * struct backup_options - see 'raftblk help backup'
  * @dir: NULL for the standard output
+ * @parent: for a whole pool, the directory that @dir is in; else NULL
  * @every: in seconds; 0 without that option
  */
 struct backup_options {
 	const char *dir;
+	const char *parent;
 	bool full;
 	bool force;
 	bool dry_run;

@@ -284,7 +284,8 @@ int prune_preview(const struct backup_options *o, const char *uuid, u64 time)
 {
 	struct inventory inv __inventory_close = { };
 	struct pruning p = { .inv = &inv, .keep = &o->keep, .dry_run = true };
-	int ret = inventory_open(&inv, o->dir);
+	bool is_new = o->parent && !access(o->parent, F_OK) && access(o->dir, F_OK);
+	int ret = is_new ? EXIT_OK : inventory_open(&inv, o->dir);
 
 	if (!ret && inv.nr) {
 		p.newest = imagine_next(&inv, o->full, uuid, time);

@@ -61,9 +61,6 @@ bool source_is_elsewhere(const struct target *t)
 
 static int check_kind(const struct source *s, struct nl_volume *vol)
 {
-	if (vol->is_pool)
-		return fail(EXIT_USAGE, "'%s' is a pool; name one of its volumes, as in '%s/NAME'",
-			    s->name, vol->name);
 	if (vol->shards)
 		return fail(REFUSED(UNSUPPORTED), "%s has shards, which cannot be cut at one moment; back up its "
 			    "files instead", s->name);
@@ -77,15 +74,27 @@ static int check_kind(const struct source *s, struct nl_volume *vol)
 	return EXIT_OK;
 }
 
+static void begin(struct source *s, const struct target *t)
+{
+	*s = (struct source){ .nl = t->nl, .target = t };
+	snprintf(s->name, sizeof(s->name), "%s%s%s", t->pool_name, t->pool_name[0] ? "/" : "", t->name);
+}
+
 int source_find(struct source *s, const struct target *t)
 {
 	struct nl_volume *vol __put = NULL;
+
+	begin(s, t);
+	return get(s, &vol) ?: source_take(s, t, vol);
+}
+
+int source_take(struct source *s, const struct target *t, struct nl_volume *vol)
+{
 	struct stat st;
 	int ret;
 
-	*s = (struct source){ .nl = t->nl, .target = t };
-	snprintf(s->name, sizeof(s->name), "%s%s%s", t->pool_name, t->pool_name[0] ? "/" : "", t->name);
-	ret = get(s, &vol) ?: check_kind(s, vol);
+	begin(s, t);
+	ret = check_kind(s, vol);
 	if (ret)
 		return ret;
 	if (!vol->has.pool)

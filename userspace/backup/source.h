@@ -52,6 +52,9 @@ bool source_is_elsewhere(const struct target *t);
 /* Find the copy, and refuse a kind that cannot be backed up. */
 int source_find(struct source *s, const struct target *t);
 
+/* The same if the caller has found the copy @vol. */
+int source_take(struct source *s, const struct target *t, struct nl_volume *vol);
+
 /*
  * Wait until a member has each write that has completed by now.  Refuse if its data is not whole.
  * @force: lost blocks do not count

@@ -12,7 +12,6 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
-#include "chain.h"
 #include "patrol.h"
 #include "prune.h"
 #include "stamp.h"
@@ -179,7 +178,8 @@ int worker_start(struct worker *w)
 	close(pair[!w->pid]);
 	w->socket = pair[!!w->pid];
 	if (w->pid) {
-		give_up_stdout();
+		if (!w->options->parent)
+			give_up_stdout();
 		return EXIT_OK;
 	}
 	if (!prctl(PR_SET_PDEATHSIG, SIGKILL) && getppid() == parent)
@@ -219,10 +219,9 @@ void worker_stop(struct worker *w)
 {
 	u64 until = now_ms() + STOP_MS;
 
-	if (!w->pid)
-		return;
-	kill(w->pid, STOP_SIGNAL);
-	while (!waitpid(w->pid, NULL, WNOHANG)) {
+	if (w->pid)
+		kill(w->pid, STOP_SIGNAL);
+	while (w->pid && !waitpid(w->pid, NULL, WNOHANG)) {
 		if (now_ms() >= until) {
 			kill(w->pid, SIGKILL);
 			break;
@@ -230,4 +229,6 @@ void worker_stop(struct worker *w)
 		usleep(10000);
 	}
 	w->pid = 0;
+	close(w->socket);
+	w->socket = -1;
 }

@@ -6,14 +6,13 @@
 #ifndef RAFTBLK_TOOL_BACKUP_WORKER_H
 #define RAFTBLK_TOOL_BACKUP_WORKER_H
 
-#include "options.h"
+#include "chain.h"
 #include "snapshot.h"
 
 #define EXIT_AGAIN	100	/* of STEP_COPY: nothing was written, and a new snapshot may do */
-#define EXIT_NOT_DUE	101	/* of STEP_OPEN: this period has its backup */
 
 enum step {
-	STEP_OPEN,		/* lock the directory, and check its chain */
+	STEP_OPEN,		/* lock the directory, and check its chain; or EXIT_NOT_DUE */
 	STEP_COPY,		/* judge the snapshot, and write the file */
 	STEP_PUBLISH,		/* give the file its name */
 	STEP_PRUNE,		/* for --keep: delete old chains */
@@ -28,7 +27,10 @@ struct worker {
 	int socket;
 };
 
-/* Return EXIT_OK or an exit code.  After EXIT_OK, only the worker has the standard output. */
+/*
+ * Return EXIT_OK or an exit code.  After EXIT_OK, only the worker has the standard output, unless
+ * more volumes follow.
+ */
 int worker_start(struct worker *w);
 
 /* @snapshot: for STEP_COPY, its path */

@@ -77,6 +77,7 @@ enum opt_id {
 	OPT_TO,
 	OPT_DETACH,
 	OPT_ALL,
+	OPT_EXCEPT,
 	OPT_MAX
 };
 
@@ -125,6 +126,8 @@ struct opt {
 	  "do not zero the data area; only for a device that already reads as zeros", FOR_PLAIN }
 #define OPT_DEF_DRY_ADOPT \
 	{ OPT_DRY_RUN, "dry-run", NULL, "with --adopt: show what would happen; DEV may be in use", FOR_PLAIN }
+#define OPT_DEF_EXCEPT \
+	{ OPT_EXCEPT, "except", "NAMES", "for a pool: leave these volumes out, as in scratch,tmp-*", FOR_POOL }
 #define OPT_DEF_YES \
 	{ OPT_YES, "yes", NULL, "do not ask for confirmation", FOR_ALL }
 #define OPT_DEF_JSON \

@@ -2,13 +2,10 @@
 /* backup: write a volume that is in use to a qcow2 file. */
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "../backup/job.h"
-#include "../backup/prune.h"
 #include "../backup/stamp.h"
-#include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "../lvm/lvm.h"
@@ -17,16 +14,6 @@
 #include "verbs.h"
 
 #define KEEP_MAX	100000
-
-static int parse_every(const char *text, u32 *seconds)
-{
-	u32 ms;
-
-	if (!duration_has_unit(text) || parse_duration(text, &ms) || ms < 1000)
-		return fail(EXIT_USAGE, "--every takes a time from 1s to 7w, such as 6h or 1d, not '%s'", text);
-	*seconds = ms / 1000;
-	return EXIT_OK;
-}
 
 static int parse_options(const struct args *a, struct backup_options *o)
 {
@@ -50,12 +37,6 @@ static int parse_options(const struct args *a, struct backup_options *o)
 	return every ? parse_every(every, &o->every) : EXIT_OK;
 }
 
-static int back_up(struct source *s, const struct backup_options *o)
-{
-	return !o->dry_run ? job_run(s, o) :
-	       prune_preview(o, s->uuid, source_is_snapshot(s) ? s->snapshot.time : (u64)time(NULL));
-}
-
 static int back_up_snapshot(struct target *t, const struct backup_options *o)
 {
 	char pool[RAFTBLK_NAME_LEN];
@@ -68,7 +49,7 @@ static int back_up_snapshot(struct target *t, const struct backup_options *o)
 		return EXIT_ERROR;
 	return target_connect(t, false) ?: pool_open(t->pool, t->nl, pool) ?:
 	       snapshot_find(t->pool, &snap) ?: snapshot_find_source(t->pool, &snap, &source) ?:
-	       back_up(&source, o);
+	       job_run(&source, o);
 }
 
 /* The timer may run on all machines.  But a wrong name must not pass on all of them. */
@@ -97,7 +78,7 @@ static int back_up_volume(struct target *t, const struct backup_options *o)
 		if (source_is_elsewhere(t))
 			return leave_to_others(t, name);
 	}
-	return ret ?: source_find(&source, t) ?: back_up(&source, o);
+	return ret ?: source_find(&source, t) ?: job_run(&source, o);
 }
 
 static int run_backup(struct target *t, const struct args *a)
@@ -105,8 +86,22 @@ static int run_backup(struct target *t, const struct args *a)
 	bool of_snapshot = !t->vol && strchr(t->typed, '@');
 	struct backup_options o;
 
+	if (a->opt[OPT_EXCEPT])
+		return fail(EXIT_USAGE, "--except is for a pool that is up, and '%s' is none", t->typed);
 	lvm_keep_no_archive();
 	return parse_options(a, &o) ?: (of_snapshot ? back_up_snapshot : back_up_volume)(t, &o);
+}
+
+static int run_for_pool(struct target *t, const struct args *a)
+{
+	struct backup_options o;
+
+	if (!strcmp(a->pos[1], "-"))
+		return fail(EXIT_USAGE, "'%s' is a pool; name a directory, or one of its volumes, as in "
+			    "'%s/NAME'", t->typed, t->vol->name);
+	lvm_keep_no_archive();
+	return parse_options(a, &o) ?: target_open_pool(t) ?:
+	       backup_pool(t->pool, &o, a->opt[OPT_EXCEPT]);
 }
 
 static const struct opt backup_opts[] = {
@@ -114,6 +109,7 @@ static const struct opt backup_opts[] = {
 	{ OPT_KEEP, "keep", "N", "then delete the chains that the newest N backups do not need", FOR_ALL },
 	{ OPT_DRY_RUN, "dry-run", NULL, "make no backup, and show what --keep would delete after one", FOR_ALL },
 	{ OPT_EVERY, "every", "TIME", "do nothing if this period, such as 1d, has its backup", FOR_ALL },
+	OPT_DEF_EXCEPT,
 	{ OPT_FORCE, "force", NULL, "store lost blocks as zeros, and list them", FOR_ALL },
 	OPT_END
 };
@@ -121,7 +117,8 @@ static const struct opt backup_opts[] = {
 const struct verb backup_verb = {
 	.name = "backup", .args = "NAME DIR", .min = 2, .max = 2,
 	.summary = "write a volume to a qcow2 file, while it is in use",
-	.opts = backup_opts, .on = { run_backup }, .pools = POOLS_BY_NAME,
+	.opts = backup_opts, .on = { run_backup, [TARGET_POOL] = run_for_pool },
+	.pools = POOLS_BY_NAME,
 	.help =
 	"Writes DIR/0001.qcow2 with the whole volume. The next run writes DIR/0002.qcow2 with\n"
 	"only the changes, and so on. Any member can continue this chain. After 30 files, a\n"
@@ -139,6 +136,9 @@ const struct verb backup_verb = {
 	"\n"
 	"NAME may be POOL/NAME@SNAP, on a machine that has this snapshot. It continues the\n"
 	"volume's chain, unless it is older than the last backup.\n"
+	"\n"
+	"If NAME is a pool, each of its volumes goes to DIR/VOLUME. One that fails stops no\n"
+	"other, and the exit code is 1. DIR has to exist.\n"
 	"\n"
 	"--keep also takes ages, as in hourly=24,daily=7,weekly=4,monthly=12. It then keeps one\n"
 	"backup of each such period, and the files that this one needs.\n"

@@ -3,6 +3,7 @@
 #include "../backup/check.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/file.h"
 #include "../lib/json.h"
 #include "../lib/random.h"
 #include "../lib/size.h"
@@ -32,15 +33,6 @@ static void add_json(struct json_object *j, const struct backup *b)
 	j_set_u64(j, "block_size", l->block_size);
 	j_set_u64(j, "file_size", l->file_bytes);
 	j_set_u64(j, "lost_bytes", l->lost_sectors * 512ULL);
-}
-
-static void print_json(const struct inventory *inv)
-{
-	struct json_object *list = json_object_new_array();
-
-	inventory_for_each(b, inv)
-		add_json(j_append(list), b);
-	j_print(list);
 }
 
 static void add_row(struct table *t, const struct backup *b)
@@ -112,22 +104,78 @@ static int judge(const struct inventory *inv)
 	       fail(REFUSED(DAMAGED), "%u of %u backups in %s cannot be restored", broken, inv->nr, inv->path);
 }
 
+/* @json: the list, or NULL for a table.  @name: of a directory in that of a pool, or NULL */
+static void show(const struct inventory *inv, struct json_object *json, const char *name)
+{
+	if (!json && inv->nr) {
+		if (name)
+			printf("%s:\n", inv->path);
+		print_table(inv);
+		print_remarks(inv);
+	}
+	inventory_for_each(b, inv) {
+		struct json_object *j = json ? j_append(json) : NULL;
+
+		if (j && name)
+			j_set_str(j, "directory", name);
+		if (j)
+			add_json(j, b);
+	}
+}
+
+static int may_be_volume(const struct dirent *e)
+{
+	return !name_problem(e->d_name);
+}
+
+/* Show the directories in @top that have backups.  Return how many, and their worst @verdict. */
+static u32 show_volumes(const struct inventory *top, bool check, struct json_object *json,
+			int *verdict)
+{
+	struct dirent **list __free = NULL;
+	int nr = scandirat(top->dir, ".", &list, may_be_volume, versionsort);
+	u32 shown = 0;
+
+	for (int i = 0; i < nr; i++) {
+		struct dirent *e __free = list[i];
+		const char *path = FORMAT("%s/%s", top->path, e->d_name);
+		struct inventory inv __inventory_close = { };
+		struct stat st;
+
+		if (!stat(path, &st) && !S_ISDIR(st.st_mode))
+			continue;
+		*verdict = inventory_open(&inv, path) ?: *verdict;
+		if (!inv.nr)
+			continue;
+		if (check)
+			check_all(&inv);
+		if (shown++ && !json)
+			putchar('\n');
+		show(&inv, json, e->d_name);
+		*verdict = judge(&inv) ?: *verdict;
+	}
+	return shown;
+}
+
 static int run_backups(const struct args *a)
 {
 	struct inventory inv __inventory_close = { };
 	int ret = inventory_open(&inv, a->pos[0]);
+	struct json_object *json;
+	u32 volumes = 0;
 
 	if (ret)
 		return ret;
+	json = a->opt[OPT_JSON] ? json_object_new_array() : NULL;
 	if (a->opt[OPT_CHECK])
 		check_all(&inv);
-	if (a->opt[OPT_JSON]) {
-		print_json(&inv);
-	} else if (inv.nr) {
-		print_table(&inv);
-		print_remarks(&inv);
-	}
-	return judge(&inv) ?: ferror(stdout) ? fail(EXIT_ERROR, "cannot write the output") : EXIT_OK;
+	show(&inv, json, NULL);
+	if (!inv.nr)
+		volumes = show_volumes(&inv, a->opt[OPT_CHECK], json, &ret);
+	if (json)
+		j_print(json);
+	ret = volumes ? ret : judge(&inv);
+	return ret ?: ferror(stdout) ? fail(EXIT_ERROR, "cannot write the output") : EXIT_OK;
 }
 
 static const struct opt backups_opts[] = {
@@ -145,12 +193,15 @@ const struct verb backups_verb = {
 	"size. It finds files that are missing, cut off or of another chain. Only --check finds\n"
 	"damaged data. It marks such a file, so that no backup builds on it.\n"
 	"\n"
+	"In the directory of a pool, it shows each volume's, also of those that are deleted.\n"
+	"\n"
 	"The exit code is 1 if a backup cannot be restored, or if there is none. The command\n"
 	"needs no kernel module.\n"
 	"\n"
 	"In JSON, each backup has file and state: good, unchecked, broken, or unsupported if it\n"
 	"needs a later release. The last two have an error. If its header is sound, it also has\n"
 	"chain, volume, uuid, time, size, block_size, file_size, lost_bytes, and perhaps snapshot.\n"
+	"In the directory of a pool, it also has directory.\n"
 	"\n"
 	"Example: raftblk backups /backup/tank/db --check",
 };

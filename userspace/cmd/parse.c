@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/retention.h"
 #include "../lib/text.h"
@@ -77,4 +78,14 @@ int parse_keep(const char *text, u32 most, struct retention *keep)
 	while (rest && !ret)
 		ret = parse_rule(strsep(&rest, ","), most, keep);
 	return ret;
+}
+
+int parse_every(const char *text, u32 *seconds)
+{
+	u32 ms;
+
+	if (!duration_has_unit(text) || parse_duration(text, &ms) || ms < 1000)
+		return fail(EXIT_USAGE, "--every takes a time from 1s to 7w, such as 6h or 1d, not '%s'", text);
+	*seconds = ms / 1000;
+	return EXIT_OK;
 }

@@ -26,4 +26,7 @@ enum down_mode parse_down_mode(const struct args *a);
 struct retention;
 int parse_keep(const char *text, u32 most, struct retention *keep);
 
+/* The same for --every */
+int parse_every(const char *text, u32 *seconds);
+
 #endif /* RAFTBLK_TOOL_PARSE_H */

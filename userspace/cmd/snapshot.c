@@ -4,12 +4,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../lib/random.h"
 #include "../lib/size.h"
+#include "../lib/text.h"
 #include "../pool/admin/admin.h"
 #include "../pool/local/store.h"
 #include "../pool/plan/snapshot.h"
@@ -18,6 +20,7 @@
 #include "verbs.h"
 
 #define KEEP_MAX	1000
+#define EVERY_DEFAULT	3600	/* seconds */
 
 /* ---- list ---- */
 
@@ -159,6 +162,14 @@ static int delete_in(const struct target *t, const struct args *a)
 
 /* ---- create, rollback ---- */
 
+static int make_series(struct pool_snapshot *snap)
+{
+	snap->series = strlen(snap->name);
+	return snap->series + STAMP_LEN < RAFTBLK_NAME_LEN ? EXIT_OK :
+	       fail(EXIT_USAGE, "--keep adds the time to '%s', so that can have %u characters at most",
+		    snap->name, RAFTBLK_NAME_LEN - 1 - STAMP_LEN);
+}
+
 /* Parse @text into @snap, which follows the snapshots from @first on. */
 static int parse_new(const struct pool *p, const char *text, bool in_series,
 		     const struct pool_snapshot *first, struct pool_snapshot *snap)
@@ -170,10 +181,7 @@ static int parse_new(const struct pool *p, const char *text, bool in_series,
 	for (const struct pool_snapshot *other = first; other < snap; other++)
 		if (!strcmp(other->volume, snap->volume))
 			return fail(EXIT_USAGE, "%s/%s is named twice", p->name, snap->volume);
-	snap->series = in_series ? strlen(snap->name) : 0;
-	return snap->series + STAMP_LEN < RAFTBLK_NAME_LEN ? EXIT_OK :
-	       fail(EXIT_USAGE, "--keep adds the time to '%s', so that can have %u characters at most",
-		    snap->name, RAFTBLK_NAME_LEN - 1 - STAMP_LEN);
+	return in_series ? make_series(snap) : EXIT_OK;
 }
 
 static int take(struct pool *p, struct pool_snapshot *snap, u32 nr,
@@ -209,6 +217,55 @@ static int rollback_in(const struct target *t, const struct args *a)
 	       snapshot_find(p, &snap) ?: snapshot_rollback(p, &snap, a->opt[OPT_FORCE]);
 }
 
+/* ---- create for a whole pool ---- */
+
+/* @snap: has the name of the series */
+struct schedule {
+	struct pool_snapshot snap;
+	struct snapshot_purpose purpose;
+	bool dry_run;
+};
+
+static int take_if_due(struct pool *p, const struct pool_volume *v, const void *arg)
+{
+	const struct schedule *s = arg;
+	struct pool_snapshot snap = s->snap;
+	int ret = SNAPSHOT_NOT_DUE;
+
+	strcpy(snap.volume, v->name);
+	snap.time = time(NULL) * 1000000000ULL;
+	if (s->dry_run || series_is_due(p->catalog, &snap, s->purpose.every))
+		ret = take(p, &snap, 1, s->purpose, s->dry_run);
+	if (ret != SNAPSHOT_NOT_DUE)
+		return ret;
+	printf("%s/%s: no snapshot is due\n", p->name, snap.volume);
+	return EXIT_OK;
+}
+
+/* As in: create POOL@SNAP --keep N */
+static bool is_for_pool(const struct args *a)
+{
+	return a->nr_pos == 2 && a->opt[OPT_KEEP] && !strchr(a->pos[1], '/') &&
+	       strchr(a->pos[1], '@');
+}
+
+static int create_for_pool(struct target *t, const struct args *a)
+{
+	struct schedule s = { .purpose.every = EVERY_DEFAULT, .dry_run = a->opt[OPT_DRY_RUN] };
+	char *series = FORMAT("%s", a->pos[1]), *pool = strsep(&series, "@");
+	const char *why = name_problem(pool) ?: snapshot_name_problem(series);
+
+	if (why)
+		return fail(EXIT_USAGE, "'%s': %s", a->pos[1], why);
+	strcpy(s.snap.name, series);
+	if (make_series(&s.snap) || parse_keep(a->opt[OPT_KEEP], KEEP_MAX, &s.purpose.keep) ||
+	    (a->opt[OPT_EVERY] && parse_every(a->opt[OPT_EVERY], &s.purpose.every)))
+		return EXIT_USAGE;
+	target_set_name(t, pool);
+	return target_open_pool(t) ?: pool_check_member(t->pool) ?:
+	       pool_sweep(t->pool, a->opt[OPT_EXCEPT], take_if_due, &s);
+}
+
 /* ---- the verb ---- */
 
 static const struct action {
@@ -238,6 +295,11 @@ static int run_snapshot(struct target *t, const struct args *a)
 	    (a->opt[OPT_ON] && action->run != delete_in) ||
 	    (a->opt[OPT_FORCE] && action->run != rollback_in))
 		return fail(EXIT_USAGE, "usage: raftblk snapshot %s %s", action->name, action->args);
+	if (is_for_pool(a))
+		return create_for_pool(t, a);
+	if (a->opt[OPT_EVERY] || a->opt[OPT_EXCEPT])
+		return fail(EXIT_USAGE, "--%s is for a whole pool, as in 'create tank@auto --keep 24'",
+			    a->opt[OPT_EVERY] ? "every" : "except");
 	if (parse_keep(a->opt[OPT_KEEP], KEEP_MAX, &keep))
 		return EXIT_USAGE;
 	if (action->run != list_in) {
@@ -251,6 +313,8 @@ static int run_snapshot(struct target *t, const struct args *a)
 static const struct opt snapshot_opts[] = {
 	{ OPT_KEEP, "keep", "N", "add the time to the name, and keep only the newest N of that name", FOR_ALL },
 	{ OPT_DRY_RUN, "dry-run", NULL, "take none, and show what --keep would delete after one", FOR_ALL },
+	{ OPT_EVERY, "every", "TIME", "for a pool: one snapshot in each such period; 1h by default", FOR_POOL },
+	OPT_DEF_EXCEPT,
 	{ OPT_ON, "on", "NODE", "delete only on this machine, to make room there", FOR_ALL },
 	{ OPT_FORCE, "force", NULL, "roll back even if the volume has fewer copies afterwards", FOR_ALL },
 	OPT_DEF_JSON,
@@ -264,6 +328,7 @@ const struct verb snapshot_verb = {
 	.opts = snapshot_opts, .on = { run_snapshot }, .pools = POOLS_BY_FULL_NAME,
 	.help =
 	"create POOL/NAME@SNAP...    take snapshots of up to 7 volumes, all at one moment\n"
+	"create POOL@SNAP --keep N   take one of each volume that has none of this hour\n"
 	"list POOL[/NAME]            show them, and which machines have each\n"
 	"delete POOL/NAME@SNAP...    free them; their clones stay\n"
 	"rollback POOL/NAME@SNAP     give the volume the content of the snapshot\n"
@@ -281,7 +346,8 @@ const struct verb snapshot_verb = {
 	"first snapshot of each such period, and the newest.\n"
 	"\n"
 	"The unit raftblk-snapshot@$(systemd-escape POOL/NAME).timer takes one each hour, and\n"
-	"keeps 24.\n"
+	"keeps 24. raftblk-snapshot@POOL.timer does so for each volume, and may run on all\n"
+	"machines.\n"
 	"\n"
 	"Example: raftblk snapshot create tank/db@monday tank/wal@monday",
 };

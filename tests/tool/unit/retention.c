@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A series of snapshots under --keep by age, with good clocks and wrong ones. */
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
@@ -119,6 +120,39 @@ static void test_doubts(void)
 	check(of_time(NOW + 34 * HOUR)->state == SNAPSHOT_GOOD, "one that was deleted displaces none");
 }
 
+static int order(s64 time, u32 last)
+{
+	static const struct sight s = { .nr_machines = 1, .machine = { { .id = 1 } } };
+	struct pool_snapshot wish = {
+		.volume = "db", .name = "auto-new", .series = 4, .uuid = { [15] = 1 },
+		.time = time * 1000000000,
+	};
+
+	usual = c;
+	return order_snapshot(&usual, &s, &wish,
+			      (struct snapshot_purpose){ .keep.last = last, .every = HOUR });
+}
+
+static void test_timer(void)
+{
+	memset(&c, 0, sizeof(c));
+	catalog_add(&c, RECORD_MACHINE)->machine =
+		(struct pool_machine){ .id = 1, .space.bytes = 1ULL << 40 };
+	catalog_add(&c, RECORD_VOLUME)->volume = (struct pool_volume){
+		.name = "db", .state = VOLUME_READY, .nr_places = 1,
+		.place = { { 1, .seen = SEEN_GOOD } },
+	};
+	add("auto", 4, NOW);
+	add("auto", 4, NOW + 9000 * DAY);
+	add("auto", 0, NOW + HOUR);
+	check(order(NOW + HOUR - 1, 9) == -EALREADY, "a timer takes one snapshot in a period");
+	check(!order(NOW + HOUR, 9), "and one in the next, whatever a person has taken");
+	while (c.nr <= CATALOG_RECORDS * 3 / 4)
+		add("other", 0, NOW);
+	check(order(NOW + HOUR, 9) == -EDQUOT, "it leaves a quarter of the catalog");
+	check(!order(NOW + HOUR, 2), "but goes on if it deletes one each time");
+}
+
 void test_retention(void)
 {
 	const struct pool_snapshot *by_hand, *other;
@@ -139,4 +173,5 @@ void test_retention(void)
 	      "those of a person and of another series stay");
 	test_wrong_clocks();
 	test_doubts();
+	test_timer();
 }

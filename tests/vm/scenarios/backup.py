@@ -352,7 +352,7 @@ def pool(lab):
     _pool.form(lab, members=[2, 3])
     _pool.create(n2, 'db', *_pool.SMALL, '--copies', '2')
     volume = Volume(n2, _pool.attach(n2, 'db'), 8 * MIB)
-    shell_refused(n2, 'raftblk backup tank /tmp', 'is a pool')
+    shell_refused(n2, 'raftblk backup tank -', 'is a pool')
     for node in n3, n2:
         volume.change()
         holds(lab, back_up(lab, node, 'tank/db', '/backup/db'), volume)

@@ -21,6 +21,7 @@
 
 #define POOL_PATIENCE_MS 120000	/* without any progress; LVM gets as long for a command */
 #define STAMP_LEN	16	/* "-20261231-235959", which follows the name of a series */
+#define STAGING_PREFIX	"restoring-"	/* of the volume that a restore fills */
 
 /* lookup.c */
 
@@ -144,8 +145,9 @@ int pooled_detach(struct pool *p, const char *volume, enum down_mode mode);
 
 /*
  * snapshot_take.c.  Take @nr snapshots of one moment, or none.  Each of @snap has volume, name and
- * series, and gets its record.
+ * series, and gets its record.  SNAPSHOT_NOT_DUE, without a message: see @purpose.every
  */
+#define SNAPSHOT_NOT_DUE	100
 int snapshots_take(struct pool *p, struct pool_snapshot *snap, u32 nr,
 		   struct snapshot_purpose purpose);
 
@@ -155,6 +157,18 @@ int snapshot_rollback(struct pool *p, const struct pool_snapshot *snap, bool for
 /* snapshot_backup.c.  Find this machine's part of @snap, as the source of a backup. */
 struct source;
 int snapshot_find_source(struct pool *p, const struct pool_snapshot *snap, struct source *source);
+
+/*
+ * sweep.c.  Run @job for each volume that is ready, unless it matches one of the patterns in
+ * @except, which has commas between them or is NULL.  One that fails stops no other.  @v lasts
+ * until the catalog is read again.
+ */
+typedef int sweep_fn(struct pool *p, const struct pool_volume *v, const void *arg);
+int pool_sweep(struct pool *p, const char *except, sweep_fn *job, const void *arg);
+
+/* backup.c.  Back up each volume into a directory of its name in @o->dir. */
+struct backup_options;
+int backup_pool(struct pool *p, const struct backup_options *o, const char *except);
 
 /* snapshot_delete.c */
 int snapshot_delete(struct pool *p, struct pool_snapshot *snap);

@@ -140,14 +140,15 @@ int snapshots_prune(struct pool *p, const struct pool_snapshot *snap, u32 nr,
 int snapshots_preview(struct pool *p, struct pool_snapshot *snap, u32 nr,
 		      const struct retention *keep)
 {
-	int ret = store_read(p);
+	int ret = EXIT_OK;
 
 	for (struct pool_snapshot *s = snap; !ret && s < snap + nr; s++) {
 		struct pruning c = { .snap = s, .nr = 1, .keep = keep };
 
 		random_uuid(s->uuid);
 		s->time = time(NULL) * 1000000000ULL;
-		ret = pool_refused(p, s->volume, snapshot_imagine(p->catalog, s)) ?:
+		ret = store_read(p) ?:
+		      pool_refused(p, s->volume, snapshot_imagine(p->catalog, s)) ?:
 		      enter_pruning(p, &c);
 		if (!ret && !tell_pruned(p, &c, stdout, "would be"))
 			printf("%s/%s: the next snapshot would delete nothing\n", p->name, s->volume);

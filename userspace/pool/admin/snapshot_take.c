@@ -121,6 +121,12 @@ static int enter_wishes(struct pool *p, void *arg)
 		if (err == -EEXIST)
 			return fail(REFUSED(EXISTS), "%s/%s has a snapshot '%s' already; choose another name",
 				    p->name, snap->volume, snap->name);
+		if (err == -EALREADY)
+			return SNAPSHOT_NOT_DUE;
+		if (err == -EDQUOT)
+			return fail(REFUSED(NO_ROOM), "%s/%s gets no further snapshot, because the pool's list of "
+				    "volumes and snapshots is three quarters full. Delete some, and keep fewer",
+				    p->name, snap->volume);
 		if (err == -EHOSTDOWN)
 			return refuse_unfit(p, catalog_named(p->catalog, snap->volume));
 		if (err)
@@ -134,6 +140,13 @@ static void withdraw(struct attempt *at)
 	if (at->presence >= 0)
 		close(at->presence);
 	at->presence = -1;
+}
+
+/* Another machine's timer may go from one volume to the next without a break. */
+static bool has_to_wait(const struct attempt *at)
+{
+	return snapshot_under_way(at->p->catalog) &&
+	       series_is_due(at->p->catalog, at->snap, at->purpose.every);
 }
 
 static int ask(struct attempt *at)
@@ -154,7 +167,7 @@ static int ask(struct attempt *at)
 		if (!told)
 			fprintf(stderr, "%s: waiting for another snapshot\n", p->name);
 		while (!signals_are_pending() && now_ms() < until &&
-		       (!pool_poll(p) || snapshot_under_way(p->catalog)))
+		       (!pool_poll(p) || has_to_wait(at)))
 			;
 		if (check_interrupt())
 			return EXIT_ERROR;

@@ -21,7 +21,6 @@
 #include "../plan/room.h"
 #include "admin.h"
 
-#define STAGING_PREFIX	"restoring-"
 #define ROOM_CHECK_MS	3000
 
 /**

@@ -189,6 +189,34 @@ static bool frees_older(const struct catalog *c, const struct pool_snapshot *nex
 	return false;
 }
 
+static bool frees_one(const struct catalog *c, const struct pool_snapshot *next,
+		      const struct retention *keep, u32 machine)
+{
+	return retention_is_by_age(keep) ? frees_expired(c, next, keep, machine) :
+	       frees_older(c, next, keep->last, machine);
+}
+
+/* A timer for many volumes could fill the catalog, so it leaves a quarter to people. */
+static bool crowds_catalog(const struct catalog *c, const struct pool_snapshot *next,
+			   const struct retention *keep)
+{
+	snapshot_for_each_taker(t, next)
+		if (frees_one(c, next, keep, t->machine))
+			return false;
+	return catalog_count(c, RECORD_SNAPSHOT) + catalog_count(c, RECORD_VOLUME) >=
+	       CATALOG_RECORDS * 3 / 4;
+}
+
+bool series_is_due(const struct catalog *c, const struct pool_snapshot *wish, u32 every)
+{
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		if (every && in_series(&r->snapshot, wish) &&
+		    period_number(r->snapshot.time / 1000000000, every) ==
+		    period_number(wish->time / 1000000000, every))
+			return false;
+	return true;
+}
+
 /* A thin pool that is nearly full takes a snapshot only in exchange for something else. */
 static bool may_take(const struct catalog *c, const struct sight *s, u32 machine,
 		     const struct pool_snapshot *snap, struct snapshot_purpose purpose)
@@ -197,9 +225,7 @@ static bool may_take(const struct catalog *c, const struct sight *s, u32 machine
 		return true;
 	if (clone_unfit(s, c, machine, snap))
 		return false;
-	if (retention_is_by_age(&purpose.keep))
-		return frees_expired(c, snap, &purpose.keep, machine);
-	return purpose.rollback || frees_older(c, snap, purpose.keep.last, machine);
+	return purpose.rollback || frees_one(c, snap, &purpose.keep, machine);
 }
 
 static u64 next_serial(const struct catalog *c)
@@ -233,6 +259,8 @@ int order_snapshot(struct catalog *c, const struct sight *s, const struct pool_s
 		return 0;
 	if (!v || v->state != VOLUME_READY)
 		return v ? -EAGAIN : -ENOENT;
+	if (!series_is_due(c, &snap, purpose.every))
+		return -EALREADY;
 	/* LVM does one thing at a time, so a pause could run out while it works for another one. */
 	if (other && other->moment != snap.moment)
 		return -EBUSY;
@@ -246,6 +274,8 @@ int order_snapshot(struct catalog *c, const struct sight *s, const struct pool_s
 	volume_for_each_place(p, v)
 		if (p->seen == SEEN_GOOD && may_take(c, s, p->machine, &snap, purpose))
 			snap.taker[snap.nr_takers++] = (struct taker){ p->machine, TAKE_ASKED, 0 };
+	if (purpose.every && snap.nr_takers && crowds_catalog(c, &snap, &purpose.keep))
+		return -EDQUOT;
 	r = snap.nr_takers ? catalog_add(c, RECORD_SNAPSHOT) : NULL;
 	if (!r)
 		return snap.nr_takers ? -ENOSPC : -EHOSTDOWN;

@@ -40,19 +40,24 @@ enum unfit clone_unfit(const struct sight *s, const struct catalog *c, u32 machi
 /**
  * struct snapshot_purpose - what the command frees after the snapshot
  * @keep: the rest of its series; zeros without a series
+ * @every: for a timer, in seconds: the series needs only one in each such period
  * @rollback: the volume, whose blocks pass to the snapshot
  * @hidden: the command deletes the snapshot again, so the user is not told of it
  */
 struct snapshot_purpose {
 	struct retention keep;
+	u32 every;
 	bool rollback, hidden;
 };
+
+/* Does the series of @wish lack a snapshot in the period of its time?  Always, if @every is 0. */
+bool series_is_due(const struct catalog *c, const struct pool_snapshot *wish, u32 every);
 
 /*
  * Ask the machines for a snapshot.  @wish has volume, name, series, uuid, moment and time.
  * -EBUSY: another attempt is under way; -EEXIST: the name is taken; -ENOENT: there is no such
  * volume; -EAGAIN: it is not ready; -EHOSTDOWN: no machine can take it;
- * -ENOSPC: the catalog is full
+ * -ENOSPC: the catalog is full; -EDQUOT: too full for a timer; -EALREADY: it is not due
  */
 int order_snapshot(struct catalog *c, const struct sight *s, const struct pool_snapshot *wish,
 		   struct snapshot_purpose purpose);

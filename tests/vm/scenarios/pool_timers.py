@@ -1,0 +1,133 @@
+# SPDX-License-Identifier: GPL-2.0
+"""timers.md, word for word: three machines back up a whole pool, and take its snapshots.
+
+n1 serves the directory over NFS, and has systemd.  The others run the services' commands.
+"""
+
+import time
+
+import _pool
+from _common import each, expect, modprobe, shell_refused
+from _page import commands, type_in, type_on
+from _pool import POOL
+from _snapshots import listed, snapshot
+from backup import MIB, Volume
+from backup_timer import DAY, SERVER, mount
+
+LAB = {'nodes': 3, 'disk': '512M', 'systemd': [1], 'modules': ['dm_snapshot', 'dm_thin_pool'],
+       'packages': ['lvm2', 'thin-provisioning-tools', 'nfs-kernel-server'], 'slow': 2}
+TIMEOUT = 2400
+LONG = True
+
+DIR = f'/backup/{POOL}'
+EXCEPT = "'--except=scratch,tmp-*'"
+BACKUP = f'raftblk backup {POOL} {DIR} --every 1d --keep daily=30,monthly=12 {EXCEPT}'
+SNAPSHOT = f'raftblk snapshot create {POOL}@auto --keep hourly=2'
+FIRST = (int(time.time()) // DAY + 1) * DAY
+
+
+def set_clocks(nodes, day, hour=0):
+    each(nodes, lambda node: node.run(f'date -s @{FIRST + day * DAY + hour * 3600 + 60}'))
+
+
+def backups(node):
+    """{volume: how many backups it has}"""
+    found = [one['directory'] for one in node.raftblk('backups', DIR, '--json', timeout=120)]
+    return {name: found.count(name) for name in found}
+
+
+def series(node):
+    """The volume of each snapshot that the timer has taken"""
+    return [name.split('@')[0] for name in listed(node) if '@auto-' in name]
+
+
+def on_all(nodes, command):
+    each(nodes, type_on, command)
+
+
+def page(lab):
+    """The timers are stopped again, because the scenario sets the clocks."""
+    n1 = lab.node(1)
+    n1.run(f'rm -r /export/{POOL}')
+    shell_refused(n1, BACKUP, 'mount it')
+    type_on(n1, '\n'.join(line for _, line in commands('Change the settings', 'timers.md')))
+    type_in(lab, [('n1', line) for _, line in commands('Protect a pool', 'timers.md')])
+    n1.run(f'systemctl stop raftblk-backup@{POOL}.timer raftblk-snapshot@{POOL}.timer')
+    expect('the backups of n1', backups(n1), {'db': 1})
+    expect('the snapshots', series(n1), ['db', 'far', 'tmp-1'])
+    type_on(lab.node(2), BACKUP)
+    expect('the backups of both', backups(n1), {'db': 1, 'far': 1})
+    expect('n1 expects the backup that it cannot make',
+           'volume="far"} 86400' in n1.raftblk('metrics').out)
+
+
+def not_mounted(node):
+    node.run('mkdir -p /bare && echo "server:/ /bare nfs noauto" >>/etc/fstab')
+    shell_refused(node, f'raftblk backup {POOL} /bare --every 1d', 'is not mounted', 1)
+    expect('files in it', node.run('ls -A /bare').out, '')
+
+
+def all_at_once(lab):
+    n1 = lab.node(1)
+    for name in listed(n1):
+        if not name.startswith('db@'):
+            snapshot(n1, 'delete', name)
+    for name in 'far', 'tmp-1':
+        n1.raftblk('delete', f'{POOL}/{name}', '--yes', timeout=300)
+    _pool.create(n1, 'new')
+    _pool.await_whole(lab, n1, 2)
+    set_clocks(lab, 0, 1)
+    on_all(lab, SNAPSHOT)
+    expect('the snapshots', series(n1), ['db', 'db', 'new'])
+    set_clocks(lab, 0, 2)
+    said = type_on(n1, f'{SNAPSHOT} --dry-run').out
+    expect(said, said.count('would be deleted'), 1)
+    type_on(n1, f'{BACKUP} --dry-run')
+    expect('after dry runs', (series(n1), backups(n1)), (['db', 'db', 'new'], {'db': 1, 'far': 1}))
+    set_clocks(lab, 1)
+    on_all(lab, BACKUP)
+    expect('the backups', backups(n1), {'db': 2, 'far': 1, 'new': 1})
+
+
+def troubles(lab, volume):
+    n1, n2, n3 = lab
+    lab.say('a machine dies, a directory is wrong, and a file rots')
+    n3.kill()
+    volume.write(0, 65536)
+    set_clocks([n1, n2], 7)
+    n1.run(f'cd /export/{POOL} && mv db aside && touch db && '
+           'printf x | dd of=aside/0001.qcow2 bs=1 seek=400000 conv=notrunc')
+    shell_refused(n1, BACKUP, 'failed for 1 of 2 volumes: db', 1)
+    n1.run(f'cd /export/{POOL} && test -e new/0002.qcow2 && rm db && mv aside db')
+    said = type_on(n2, BACKUP)
+    expect(said.err, 'db/0001.qcow2 is damaged' in said.err and 'db, full' in said.out)
+    expect('the metric', 'raftblk_backup_damage_timestamp_seconds{' in n2.raftblk('metrics').out)
+    n1.push_program('/usr/bin/qemu-img')
+    n1.run(f'qemu-img convert -f qcow2 -O raw /export/{POOL}/db/0003.qcow2 /tmp/raw', timeout=120)
+    expect('it restores', n1.run('cat /tmp/raw', timeout=120).raw == volume.data)
+    type_on(n2, SNAPSHOT)
+    expect('the snapshots', series(n1), ['db', 'db', 'db', 'new', 'new'])
+
+
+def run(lab):
+    n1, *others = lab
+    lab.allow('^NFSD: ')
+    modprobe(n1, 'nfsd')
+    n1.run(SERVER, timeout=120)
+    each(lab, mount)
+    _pool.form_with_systemd(lab, n1)
+    _pool.prepare(lab, others)
+    for node in others:
+        _pool.join(node, n1)
+    _pool.create(n1, 'db')
+    _pool.create(n1, 'far', *_pool.SMALL, '--copies', '1', '--on', 'n2')
+    _pool.create(n1, 'tmp-1', *_pool.SMALL, '--copies', '1', '--on', 'n1')
+    _pool.await_whole(lab, n1, 3)
+    volume = Volume(n1, _pool.attach(n1, 'db'), 8 * MIB)
+    volume.write(0, MIB)
+    set_clocks(lab, 0)
+    page(lab)
+    not_mounted(others[0])
+    all_at_once(lab)
+    troubles(lab, volume)
+    each(list(lab)[:2], lambda node: node.run('umount /backup'))
