@@ -20,7 +20,10 @@ begin() { rm -rf dir vol0.stamp && mkdir dir && fresh; }
 timer() { TIME=$((FIRST + $1 * DAY + ${2:-0} * 3600)) EVERY=$DAY "${@:3}" "$MK" backup ./dev dir; }
 day() { "$MK" write dev model $(($1 % 16 * 128)) 8 $(($1 % 255 + 1)) && timer "$@"; }
 days() { local i; for ((i = $1; i <= $2; i++)); do day $i || return; done; }
-rot() { chmod u+w "dir/$1" && printf x | dd of="dir/$1" bs=1 seek=$((5 * 65536)) conv=notrunc status=none; }
+rot()
+{
+	chmod u+w "dir/$1" && printf x | dd of="dir/$1" bs=1 seek=$((5 * 65536)) conv=notrunc status=none
+}
 says() { grep -qE -e "$1" out err; result $? "it says: $1"; }
 same() { check "$1" diff <(echo "$2") <(echo "$3"); }
 metric() { "$MK" metrics "$TMP" | sed -n "s/^raftblk_backup_$1_seconds{.*} //p"; }
@@ -145,5 +148,65 @@ KEEP=1 refused "the last good chain does not make room" 1 "No space left" crampe
 reset && fresh
 KEEP=1 refused "nor do the chains of another volume" 1 "No space left" cramped 64
 same "they stay" "$(numbers)" "$(echo {1..64})"
+
+# ---- 400 days ----
+
+end_if_short
+# Each machine has a folder with its copy, its note and its stamp.  They try in turn.
+machines_day()	# machines_day DAY [WORD...]
+{
+	local m
+	for m in "${MACHINES[@]}"; do
+		"$MK" write "$m/dev" model $(($1 % 16 * 128)) 8 $(($1 % 255 + 1))
+	done
+	sha256sum < model > "sum$((FIRST + $1 * DAY))"
+	for m in $(shuf -e "${MACHINES[@]}"); do
+		TIME=$((FIRST + $1 * DAY)) EVERY=$DAY "${@:2}" "$MK" backup "$m/dev" dir || return
+	done
+}
+year()
+{
+	local i
+	for ((i = 0; i < 400; i++)); do
+		case $i in
+		100) MACHINES=(n1 n3) ;;
+		200) rot 0190.qcow2 ;;
+		250) ! machines_day $i unshare --user --map-root-user --mount sh cramped || return ;;
+		esac
+		machines_day $i 2> said || { cat said; return 1; }
+		[ -n "${REPORTED:-}" ] || ! grep -q damaged said || REPORTED=$i
+	done
+}
+# It prints the files that have to be there: those that are named, and those below them.
+cat > named.py <<'END'
+import datetime, json, sys
+kept = {datetime.date.fromtimestamp(b['time']): b for b in json.load(sys.stdin)}
+days = [datetime.date(2024, 1, 1) + datetime.timedelta(i) for i in range(400)]
+needed = set()
+for period, count in ((lambda d: d, 7), (lambda d: d.isocalendar()[:2], 4),
+                      (lambda d: (d.year, d.month), 12)):
+    for one in sorted(set(map(period, days)))[-count:]:
+        some = [b for day, b in kept.items() if period(day) == one]
+        best = min(some, key=lambda b: int(b['file'][:4]) - int(b['chain'][:4]))
+        needed.update(range(int(best['chain'][:4]), int(best['file'][:4]) + 1))
+print(*sorted(needed))
+END
+all_restore()
+{
+	local file time
+	while read -r file time; do
+		rm -f raw && "$O/userspace/chains" restore "dir/$file" raw &&
+			sha256sum < raw | cmp - "sum$time" || return
+	done < <(python3 -c 'import json
+for b in json.load(open("list")): print(b["file"], b["time"])')
+}
+begin && MACHINES=(n1 n2 n3) KEEP=daily=7,weekly=4,monthly=12
+for m in "${MACHINES[@]}"; do mkdir "$m" && cp dev "$m"; done
+check "400 days: a machine dies, a file rots, and the target fills" year
+check "the rot was reported within a week" test "${REPORTED:-0}" -ge 200 -a "${REPORTED:-0}" -lt 207
+check "all that is kept is sound" "$RAFTBLK" backups dir --check --json
+mv out list
+same "it is what the retention names" "$(numbers)" "$(python3 named.py < list)"
+check "each restores byte for byte" all_restore
 
 end
