@@ -45,6 +45,7 @@ refused "backup: --except for a volume" 2 "for a pool" "$RAFTBLK" backup tank/db
 refused "snapshot: --dry-run alone" 2 "usage:" "$RAFTBLK" snapshot delete tank/db@a --dry-run
 refused "backup: --dry-run alone" 2 "needs that option" "$RAFTBLK" backup tank/db . --dry-run
 refused "snapshot: --keep elsewhere" 2 "usage:" "$RAFTBLK" snapshot delete tank/db@a --keep 1
+refused "rollback takes --yes" 2 "names no snapshot" "$RAFTBLK" snapshot rollback tank/db --yes
 refused "rollback of two" 2 "usage:" "$RAFTBLK" snapshot rollback tank/db@a tank/wal@a
 refused "--from without a pool" 2 "POOL/NAME" "$RAFTBLK" create vol0 --from tank/db@a
 refused "--from with --size" 2 "resize" "$RAFTBLK" create tank/new --from tank/db@a --size 1G

@@ -317,6 +317,7 @@ static const struct opt snapshot_opts[] = {
 	OPT_DEF_EXCEPT,
 	{ OPT_ON, "on", "NODE", "delete only on this machine, to make room there", FOR_ALL },
 	{ OPT_FORCE, "force", NULL, "roll back even if the volume has fewer copies afterwards", FOR_ALL },
+	{ OPT_YES, "yes", NULL, "accepted as by other commands; this one never asks", FOR_ALL },
 	OPT_DEF_JSON,
 	OPT_END
 };
