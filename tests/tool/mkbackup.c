@@ -7,6 +7,7 @@
  *        mkbackup backup DEV DIR|- [full]
  *        mkbackup stale DEV SECTOR                 the block there is lost, but can be read
  *        mkbackup metrics FOLDER                   of vol0
+ *        mkbackup trouble DEV NOW UPTIME           what status and the mail say
  *
  * MODEL is a plain file that gets the same writes.  Notes and stamps are in the folder of DEV.
  * GENERATION in the environment is the member's data generation; 1 by default.  SNAPSHOT and TIME
@@ -130,8 +131,10 @@ static int backup(const char *path, const char *dir, bool full)
 	if (!strcmp(dir, "-"))
 		return image_write(&from, &req, &chain.base, &out, &chain.earns_note);
 	stamp_folder = dirname(strdup(path));
-	if (o.every)
+	if (o.every) {
 		stamp_expect(req.name, o.every);
+		stamp_duty(req.name, UUID_TEXT(from.find.super.uuid), req.time);
+	}
 	ret = chain_open(&chain, &o, req.name, stamp_folder);
 	if (!ret && o.every)
 		ret = patrol_run(&chain, req.name, req.time);
@@ -158,6 +161,14 @@ static int print_metrics(const char *folder)
 	return EXIT_OK;
 }
 
+static int print_trouble(const char *path, u64 now, u64 uptime)
+{
+	begin(path, "/dev/null");
+	stamp_folder = dirname(strdup(path));
+	puts(stamp_judge(f.super.name, UUID_TEXT(f.super.uuid), now, uptime).trouble ?: "fine");
+	return EXIT_OK;
+}
+
 int main(int argc, char **argv)
 {
 	if (argc >= 4 && !strcmp(argv[1], "backup"))
@@ -166,6 +177,8 @@ int main(int argc, char **argv)
 		return make_stale(argv[2], atoll(argv[3]));
 	if (argc == 3 && !strcmp(argv[1], "metrics"))
 		return print_metrics(argv[2]);
+	if (argc == 5 && !strcmp(argv[1], "trouble"))
+		return print_trouble(argv[2], atoll(argv[3]), atoll(argv[4]));
 	if (argc < 6)
 		return EXIT_USAGE;
 	begin(argv[2], argv[3]);

@@ -16,7 +16,7 @@ make_ours()
 	mkdir -p $ETC $STAMPS && touch $STAMPS/.lock $ETC/vol0.{ticket,ticket.new,attached,repairs,tags,draft} \
 		$ETC/0f0e0d0c-0b0a-4908-8706-050403020100.key &&
 		echo 1700000000 86400 | tee $STAMPS/{vol0.stamp,vol0.stamp.new} > /dev/null &&
-		echo 1700000000 86400 0 > $STAMPS/tank:db.stamp
+		echo 1700000000 86400 0 1700000000 1 > $STAMPS/tank:db.stamp
 }
 
 make_ours && files > before

@@ -71,6 +71,19 @@ says "cannot write dir/0001.qcow2.damaged"
 check "damage that got no mark" timer 7 1
 says "0003.qcow2: vol0, full"
 
+# ---- what status and the mail say ----
+
+trouble() { "$MK" trouble ./dev $((FIRST + $1 * DAY)) "${2:-$DAY}"; }
+same "damage is news for a day" "$(trouble 7), $(trouble 9)" "a file is damaged, fine"
+same "after two periods, a backup is overdue" "$(trouble 10)" overdue
+same "but not right after a boot" "$(trouble 10 600)" fine
+fresh
+same "nor for a new volume of that name" "$(trouble 10)" fine
+begin
+same "nor without a timer" "$(trouble 10)" fine
+rmdir dir && timer 0 2> /dev/null; timer 2 2> /dev/null
+same "a volume that has never had one" "$(trouble 2), $(trouble 3)" "fine, overdue"
+
 # ---- retention by age ----
 
 reset() { rm -rf dir && cp -a good dir && cp good.dev dev && cp good.model model; }

@@ -14,6 +14,7 @@
 #include "frozen.h"
 #include "job.h"
 #include "prune.h"
+#include "stamp.h"
 #include "worker.h"
 
 #define ATTEMPTS	3
@@ -114,6 +115,8 @@ static int run_with_worker(struct source *source, const struct backup_options *o
 	};
 	int ret;
 
+	if (options->every)
+		stamp_duty(source->name, source->uuid, time(NULL));
 	signals_defer(NULL);
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGXFSZ, SIG_IGN);

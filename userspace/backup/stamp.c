@@ -6,13 +6,16 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#include "../../kernel/core/base/crc.h"
 #include "../disk/etc.h"
 #include "../lib/file.h"
 #include "../lib/text.h"
 #include "../view/metrics.h"
 #include "stamp.h"
 
-#define STAMP_LINE	80
+#define STAMP_LINE	128
+#define DAMAGE_IS_NEWS	(24 * 3600)	/* seconds, as in alerts.yml */
+#define TIMER_HAS_RUN	(2 * 3600)	/* so long after a boot */
 
 const char *stamp_folder = "/var/lib/raftblk/backups";
 
@@ -27,11 +30,17 @@ static const struct {
 			   "When this machine's timer has last met a damaged backup" },
 };
 
-/* @line: as it was read.  Releases up to 0.4 write only two values */
+/**
+ * struct stamp - the file of one volume.  Releases up to 0.4 write only the first two values
+ * @line: as it was read
+ * @since, @volume: the time and the CRC of the UUID from stamp_duty()
+ */
 struct stamp {
 	char path[PATH_MAX];
 	char line[STAMP_LINE];
 	u64 value[STAMP_METRICS];
+	u64 since;
+	u32 volume;
 };
 
 /* A time from a clock that was ahead would silence an alert or prolong it, so it does not count. */
@@ -45,13 +54,16 @@ static bool stamp_read(struct stamp *s, const char *name)
 	if (slash)
 		*slash = ':';
 	read_first_line(s->path, s->line, sizeof(s->line));
-	if (sscanf(s->line, "%" SCNu64 " %" SCNu64 " %" SCNu64, &s->value[STAMP_TIME],
-		   &s->value[STAMP_EVERY], &s->value[STAMP_DAMAGE]) < 2)
+	if (sscanf(s->line, "%" SCNu64 " %" SCNu64 " %" SCNu64 " %" SCNu64 " %u",
+		   &s->value[STAMP_TIME], &s->value[STAMP_EVERY], &s->value[STAMP_DAMAGE],
+		   &s->since, &s->volume) < 2)
 		return false;
 	if (s->value[STAMP_TIME] > (u64)time(NULL) + CLOCKS_DIFFER)
 		s->value[STAMP_TIME] = 0;
 	if (s->value[STAMP_DAMAGE] > (u64)time(NULL) + CLOCKS_DIFFER)
 		s->value[STAMP_DAMAGE] = 0;
+	if (s->since > (u64)time(NULL) + CLOCKS_DIFFER)
+		s->since = 0;
 	return true;
 }
 
@@ -75,8 +87,9 @@ static void stamp_write(const struct stamp *s)
 	char line[STAMP_LINE];
 	int err;
 
-	snprintf(line, sizeof(line), "%" PRIu64 " %" PRIu64 " %" PRIu64, s->value[STAMP_TIME],
-		 s->value[STAMP_EVERY], s->value[STAMP_DAMAGE]);
+	snprintf(line, sizeof(line), "%" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64 " %u",
+		 s->value[STAMP_TIME], s->value[STAMP_EVERY], s->value[STAMP_DAMAGE], s->since,
+		 s->volume);
 	if (!strcmp(line, s->line))
 		return;
 	text_add(line, sizeof(line), "\n");
@@ -93,6 +106,25 @@ void stamp_expect(const char *name, u32 every)
 
 	stamp_read(&s, name);
 	s.value[STAMP_EVERY] = every;
+	stamp_write(&s);
+}
+
+/* A volume that is new may have the name of a deleted one, and finds its stamp. */
+static bool is_of_volume(const struct stamp *s, const char *uuid)
+{
+	return s->since && s->volume == raftblk_crc(uuid, strlen(uuid));
+}
+
+void stamp_duty(const char *name, const char *uuid, u64 now)
+{
+	int lock __close = lock_folder();
+	struct stamp s;
+
+	stamp_read(&s, name);
+	if (is_of_volume(&s, uuid))
+		return;
+	s.since = now;
+	s.volume = raftblk_crc(uuid, strlen(uuid));
 	stamp_write(&s);
 }
 
@@ -118,6 +150,25 @@ void stamp_round(const char *name, u64 good, u64 damage)
 	s.value[STAMP_TIME] = good;
 	s.value[STAMP_DAMAGE] = damage ?: s.value[STAMP_DAMAGE];
 	stamp_write(&s);
+}
+
+/* While this machine was off, the others may have made the backups. */
+struct stamp_verdict stamp_judge(const char *name, const char *uuid, u64 now, u64 uptime)
+{
+	struct stamp_verdict v = { };
+	struct stamp s;
+
+	stamp_read(&s, name);
+	v.time = s.value[STAMP_TIME];
+	v.is_expected = s.value[STAMP_EVERY];
+	v.is_known = v.is_expected && is_of_volume(&s, uuid);
+	if (!v.is_known)
+		return v;
+	if (uptime >= TIMER_HAS_RUN && now > max(v.time, s.since) + 2 * s.value[STAMP_EVERY])
+		v.trouble = "overdue";
+	else if (s.value[STAMP_DAMAGE] + DAMAGE_IS_NEWS > now)
+		v.trouble = "a file is damaged";
+	return v;
 }
 
 void stamp_describe(enum stamp_metric metric)

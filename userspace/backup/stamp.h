@@ -16,6 +16,9 @@ extern const char *stamp_folder;
 /* The volume @name is to get a backup each @every seconds. */
 void stamp_expect(const char *name, u32 every);
 
+/* This machine has a copy of the volume @uuid, and its timer has begun to see to it by @now. */
+void stamp_duty(const char *name, const char *uuid, u64 now);
+
 /* A directory has the file with this label. */
 void stamp_backup(const struct label *l);
 
@@ -24,6 +27,23 @@ void stamp_backup(const struct label *l);
  * or 0.  @damage: the time now if it has found some, else 0
  */
 void stamp_round(const char *name, u64 good, u64 damage);
+
+/**
+ * struct stamp_verdict - how the backups of a volume are, for a machine that has a copy
+ * @is_expected: a timer here has come by for this name
+ * @is_known: it has done so for this very volume, with a copy
+ * @time: of the last one that can be restored, or 0
+ * @trouble: NULL, or a few words
+ */
+struct stamp_verdict {
+	bool is_expected;
+	bool is_known;
+	u64 time;
+	const char *trouble;
+};
+
+/* @uptime: of this machine, in seconds */
+struct stamp_verdict stamp_judge(const char *name, const char *uuid, u64 now, u64 uptime);
 
 enum stamp_metric { STAMP_TIME, STAMP_EVERY, STAMP_DAMAGE, STAMP_METRICS };
 

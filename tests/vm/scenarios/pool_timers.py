@@ -4,6 +4,7 @@
 n1 serves the directory over NFS, and has systemd.  The others run the services' commands.
 """
 
+import re
 import time
 
 import _pool
@@ -49,6 +50,7 @@ def page(lab):
     """The timers are stopped again, because the scenario sets the clocks."""
     n1 = lab.node(1)
     n1.run(f'rm -r /export/{POOL}')
+    expect('a table without timers', 'LAST BACKUP' in n1.raftblk('status', POOL).out, False)
     shell_refused(n1, BACKUP, 'mount it')
     type_on(n1, '\n'.join(line for _, line in commands('Change the settings', 'timers.md')))
     type_in(lab, [('n1', line) for _, line in commands('Protect a pool', 'timers.md')])
@@ -102,6 +104,11 @@ def troubles(lab, volume):
     said = type_on(n2, BACKUP)
     expect(said.err, 'db/0001.qcow2 is damaged' in said.err and 'db, full' in said.out)
     expect('the metric', 'raftblk_backup_damage_timestamp_seconds{' in n2.raftblk('metrics').out)
+    status = type_on(n2, f'raftblk status {POOL}', check=False).out
+    expect('status shows it', bool(re.search(r'db .* ago .* ago; a file is damaged', status)))
+    n2.detach("exec raftblk monitor --run 'echo $RAFTBLK_WHY >>/tmp/mail' >/dev/null 2>&1")
+    lab.wait(lambda: 'Backups of tank/db: a file is damaged\n' in
+             n2.run('cat /tmp/mail', check=False).out, 120, 'the mail', every=2)
     n1.push_program('/usr/bin/qemu-img')
     n1.run(f'qemu-img convert -f qcow2 -O raw /export/{POOL}/db/0003.qcow2 /tmp/raw', timeout=120)
     expect('it restores', n1.run('cat /tmp/raw', timeout=120).raw == volume.data)

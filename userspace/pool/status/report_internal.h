@@ -18,6 +18,12 @@ static inline char *more(char *text, const char *separator)
 	return text;
 }
 
+/* report_show.c.  @sorted has room for CATALOG_RECORDS.  Return how many there are. */
+u32 report_sort_volumes(const struct catalog *c, const struct pool_volume **sorted);
+
+/* report_protection.c.  This prints nothing for a pool without timers. */
+void report_show_protection(const struct pool *p);
+
 /* report.c */
 
 /* Add @note->why, after the names of its volumes. */

@@ -96,17 +96,24 @@ static int by_name(const void *a, const void *b)
 	return strverscmp((*one)->name, (*other)->name);
 }
 
+u32 report_sort_volumes(const struct catalog *c, const struct pool_volume **sorted)
+{
+	u32 nr = 0;
+
+	catalog_for_each(record, c, RECORD_VOLUME)
+		sorted[nr++] = &record->volume;
+	qsort(sorted, nr, sizeof(*sorted), by_name);
+	return nr;
+}
+
 static void show_volumes(const struct report *r)
 {
 	const struct pool_volume *sorted[CATALOG_RECORDS];
+	u32 nr = report_sort_volumes(r->pool.catalog, sorted);
 	struct table t;
-	u32 nr = 0;
 
-	catalog_for_each(record, r->pool.catalog, RECORD_VOLUME)
-		sorted[nr++] = &record->volume;
 	if (!nr)
 		return;
-	qsort(sorted, nr, sizeof(*sorted), by_name);
 	t = TABLE("VOLUME", "SIZE", "USED", "COPIES", "ON", "ATTACHED", "STATE");
 	for (u32 i = 0; i < nr; i++)
 		volume_row(&t, r, sorted[i]);
@@ -184,6 +191,7 @@ enum raftblk_grade report_show(struct nl_volume *root, bool thorough)
 
 	if (r) {
 		report_print(r);
+		report_show_protection(&r->pool);
 		status_show_root(r->pool.root);
 	}
 	report_free(r);
