@@ -69,6 +69,17 @@ static u32 takers(u32 keep, bool rollback)
 	return c.record[--c.nr].snapshot.nr_takers;
 }
 
+/* The same an hour after the last one, if @hours are kept */
+static u32 takers_by_age(u32 hours)
+{
+	struct pool_snapshot next = {
+		"db", "auto-2", .series = 4, .uuid = { 3 }, .time = 3600 * 1000000000ULL,
+	};
+	struct snapshot_purpose purpose = { .keep.periods[HOURLY] = hours };
+
+	return order_snapshot(&c, &s, &next, purpose) ? 0 : c.record[--c.nr].snapshot.nr_takers;
+}
+
 /* Which machine would get a clone that is made on n1? */
 static u32 cloner(void)
 {
@@ -85,6 +96,7 @@ void test_room(void)
 	begin();
 	check(!takers(0, false) && !takers(2, false), "room: no further snapshot above the limit");
 	check(takers(1, false) == 2, "room: but a series goes on");
+	check(takers_by_age(1) == 2 && !takers_by_age(2), "room: also by age, if one expires");
 	check(takers(0, true) == 2 && snapshot_cloners(&c, &s, old) == 2, "room: a rollback too");
 	check(cloner() == 1, "room: and a clone");
 	catalog_named(&c, "db")->nr_cloners = 1;
