@@ -366,6 +366,20 @@ static void witness_lost_blocks(void)
 	blocks_rewrite(v);
 }
 
+/* The first comparison leaves a copy out, so no copy may go before a second one. */
+static void compared_in_part(void)
+{
+	struct volume *v;
+
+	begin(3);
+	v = create(3, "1,2,3");
+	v->misses_verify = true;
+	command_copies(N1, v, 2);
+	run_until(v->group.nr == 2);
+	if (v->misses_verify || v->verified_in_part)
+		wrong("a copy has gone, although nobody has read all that stay");
+}
+
 /* The only witness is drained, and then loses a log.  The advice has to end the drain. */
 static void witness_drained_fails(void)
 {
@@ -472,7 +486,7 @@ const struct directed directed_tests[] = {
 	DIRECTED(witness_outlasts_copy), DIRECTED(witness_forgotten),
 	DIRECTED(witness_former_voter), DIRECTED(witness_lost_blocks),
 	DIRECTED(witness_is_no_copy), DIRECTED(witness_lingers), DIRECTED(witness_wrapped),
-	DIRECTED(witness_outrun), DIRECTED(witness_drained_fails),
+	DIRECTED(witness_outrun), DIRECTED(witness_drained_fails), DIRECTED(compared_in_part),
 	{ NULL },
 };
 
