@@ -70,6 +70,12 @@ def form(lab, members=None, size=None, disks=(), options=()):
     return first
 
 
+def add_witness(node, member):
+    """It gets no tools for thin pools."""
+    _shards.make_groups([node])
+    join(node, member, '--role', 'witness')
+
+
 def _prepare_with_systemd(node):
     node.load()
     node.run(f'vgcreate {GROUP} {node.device}', timeout=120)
@@ -140,10 +146,10 @@ def copies(node):
                   and '+snap' not in name and '-thin_meta' not in name)
 
 
-def voters(node, name):
+def voters(node, name, parts=('voter',)):
     """The machines whose copies vote, as a machine with a copy or the device knows them"""
     return sorted(member['machine'] for member in node.status(f'{POOL}/{name}')['members']
-                  if member['part'] == 'voter')
+                  if member['part'] in parts)
 
 
 def sectors_read(node, name):

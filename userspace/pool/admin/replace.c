@@ -5,6 +5,7 @@
  * the other copies again.
  */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -138,16 +139,29 @@ static int check_root_is_lost(const struct lv *root, const struct join *join, co
 		    "this command again", root->path, name, name, name, root->path);
 }
 
-/* A witness cannot lead, so it could not give its logs the machine's new node id. */
+/*
+ * A witness cannot lead, so it could not give its logs the machine's new node id.  The advice names
+ * each log, because a thin pool and its copies have the pool's tag too.
+ */
 static int check_no_logs(const struct lvm_listing *l, const struct raftblk_super *s)
 {
+	char *logs __free = NULL;
+	size_t size = 0;
+	FILE *out = open_memstream(&logs, &size);
+
+	if (!out)
+		abort();
 	for_each_lv(lv, l)
 		if (lv_is_witness_log(lv, s->uuid))
-			return fail(REFUSED(EXISTS), "this machine still has logs of the pool '%s', such as %s. If "
-				    "'raftblk status %s' on another machine shows that all copies work, run 'raftblk "
-				    "down %s' and 'lvremove @raftblk_pool=%s' here, and this command again", s->name,
-				    lv->path, s->name, s->name, UUID_TEXT(s->uuid));
-	return EXIT_OK;
+			fprintf(out, " %s", lv->path);
+	if (fclose(out))
+		abort();
+	if (!size)
+		return EXIT_OK;
+	return fail(REFUSED(EXISTS), "this machine still has logs of the pool '%s'. If 'raftblk "
+		    "status %s' on another machine shows that all copies work, run 'raftblk down "
+		    "%s' and 'lvremove%s' here, and this command again", s->name, s->name, s->name,
+		    logs);
 }
 
 /* An older module starts no copy that names the former node id. */
