@@ -102,7 +102,7 @@ struct device {
 
 /**
  * struct machine - the memory on which the product's code runs.  parts.c loads and saves it
- * @clock: the leader's clock is so many ns after NOW, see leader_tidy()
+ * @clock: the leader's clock is this number of ns after NOW, see leader_tidy()
  * @ring: the entries of the leader's log that are not committed
  */
 struct machine {

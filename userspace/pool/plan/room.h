@@ -39,7 +39,7 @@ struct pool_room {
 	u64 used;
 };
 
-/* The room if each volume has so many @copies */
+/* The room if each volume has this number of @copies */
 struct pool_room room_of_pool(const struct catalog *c, const struct sight *s, u32 copies);
 
 /* From this percentage of the data, or of the @metadata, LVM on @m makes no thin volume. */
