@@ -449,18 +449,23 @@ REPLICA_TEST(lost_move_new_root, "a copy that has outlasted its machine's node i
 	check(!raftblk_lost_guards(&W1->rep, 1));
 }
 
-REPLICA_TEST(lost_removal, "no copy is removed while the others lack a block that it may have")
+static void two_copies_lack_block(void)
 {
-	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = 3 }, forced = FORCED(3);
-	static struct raftblk_disk_view view;
-	struct raftblk_facts f;
-
 	one_voter(3);
 	write_much();
 	W1->bad[LOST / 8] = true;
 	world_start(W2);
 	catches_up(W2);
 	become_copies();
+}
+
+REPLICA_TEST(lost_removal, "no copy is removed while the others lack a block that it may have")
+{
+	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = 3 }, forced = FORCED(3);
+	static struct raftblk_disk_view view;
+	struct raftblk_facts f;
+
+	two_copies_lack_block();
 	pass(2000);
 	raftblk_replica_facts(&W1->rep, now, &f);
 	check(raftblk_facts_troubled(&f, RAFTBLK_TROUBLE_LOST_BLOCKS) == 3);
@@ -474,12 +479,7 @@ REPLICA_TEST(lost_removal_witness, "a witness may go although all copies lack a 
 {
 	struct raftblk_change c = { .kind = RAFTBLK_CHANGE_REMOVE, .to = 3 };
 
-	one_voter(3);
-	write_much();
-	W1->bad[LOST / 8] = true;
-	world_start(W2);
-	catches_up(W2);
-	become_copies();
+	two_copies_lack_block();
 	for_each_world(w)
 		w->rep.raft.config.member[2].flags |= RAFTBLK_MEMBER_WITNESS;
 	pass(2000);
