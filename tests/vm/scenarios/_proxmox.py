@@ -110,10 +110,14 @@ class GuestEnded(Exception):
 
 
 def form(lab):
-    """Return the hosts."""
-    _pool.form_with_systemd(lab, *lab)
+    """Return the hosts.  A machine without systemd is only the pool's witness."""
+    nodes = [node for node in lab if node.system]
+    _pool.form_with_systemd(lab, *nodes)
+    for node in lab:
+        if not node.system:
+            _pool.add_witness(node, nodes[0])
     guest = Guest(lab)
-    hosts = [Host(node, guest) for node in lab]
+    hosts = [Host(node, guest) for node in nodes]
     each(hosts, Host.install)
     hosts[0].pve.on_add_hook()
     return hosts

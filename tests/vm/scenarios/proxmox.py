@@ -18,6 +18,12 @@ LAB = {'nodes': 3, 'disk': '1G', 'systemd': [1, 2, 3], 'suite': 'trixie', 'slow'
        'modules': ['dm_mod', 'dm_thin_pool', 'dm_snapshot']}
 TIMEOUT = 3600
 LONG = True
+VARIANTS = {
+    'proxmox_witness': {
+        'TITLE': 'One of two nodes of Proxmox dies, and the witness lets the other run its guest.',
+        'LAB': {'systemd': [1, 2]},
+        'ARGS': {'stories': 'node_dies'}},
+}
 
 
 def is_clean(host, *disks):
@@ -68,11 +74,12 @@ def migrate(n1, n2, n3, disk):
 
 
 def node_dies(n1, n2, n3, disk):
+    """With two nodes, n3 is n2."""
     n1.start(disk)
     n1.guest.writes_on(n1.node)
     n2.start(disk, source=n1)
     n1.dies()
-    n2.stop(disk, wait=False)
+    n2.stop(disk, wait=n3 is n2)
     n3.start(disk)
     n3.guest.writes_on(n3.node)
     spare = n3.pve.alloc_image(101, 'raw', None, 4096)
@@ -185,16 +192,16 @@ def no_majority(n1, n2, n3, _):
 STORIES = migrate, node_dies, node_reboots, snapshot_and_rollback, container, template, no_majority
 
 
-def run(lab):
+def run(lab, stories=None):
     lab.allow(*LOST_SAYS)
     hosts = form(lab)
     first = hosts[0]
     expect('QEMU', first.node.run('qemu-system-x86_64 --version').out.split()[3][:3], '10.')
     disk = new_disk(first, 100)
     for story in STORIES:
-        if story.__name__ in os.environ.get('STORIES', story.__name__).split():
+        if story.__name__ in (stories or os.environ.get('STORIES', story.__name__)).split():
             lab.say(story.__name__.replace('_', ' '))
-            story(*hosts, disk)
+            story(first, hosts[1], hosts[-1], disk)
             first.pve.activate_volume(disk)
             if first.guest.confirmed():
                 first.guest.check(first.node, disk)
