@@ -163,8 +163,8 @@ def in_parts(name, target, seeds):
 
 def on_stock_kernel(name):
     """The 20 seeds of pool_faults take hours, so they run in parts too."""
-    whole = scenario('vm', name)
-    if name != 'pool_faults':
+    whole = scenario('vm', name, after='cross' if 'arm64' in Scenario(name).settings['LAB'] else '')
+    if name not in ('pool_faults', 'pool_faults_witness'):
         return [whole]
     return [replace(whole, name=f'{whole.name}/{first}',
                     command=f'SEEDS={first}..{first + 1} {whole.command}')

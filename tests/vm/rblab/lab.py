@@ -29,7 +29,7 @@ DEFAULTS = {'nodes': 3, 'disk': '64M', 'kernel': None, 'debug': False,
             'sector': 512, 'bus': 'virtio', 'systemd': (), 'packages': (),
             'suite': None, 'installed': False, 'modules': (), 'cpu': None, 'wrapper': (),
             'bench': False, 'counted': False, 'slow': 1, 'append': '', 'short': False,
-            'lifetime': 4 * 3600, 'daemon': False}
+            'arm64': (), 'lifetime': 4 * 3600, 'daemon': False}
 
 
 class Lab:
@@ -50,6 +50,7 @@ class Lab:
     effect under KVM; at least 2 in a short run and 8 on the debug kernel, unless it is given
     as 1), append (more for the kernel's command line), short (repeat less),
     cpu (the processor to emulate), wrapper (words before QEMU's command line),
+    arm64 (numbers of the machines that are that; `tests/kernel/cross --guest arm64` comes first),
     lifetime (seconds after which it is ended), daemon (lives on when the process that
     started it ends).
     """

@@ -15,6 +15,7 @@ import time
 from . import agent, once, paths, qemu, saved
 from .agent import Agent, CommandFailed, NodeDown, TimedOut
 from .disk import Disk, InstalledDisk, SystemDisk
+from .kernel import Kernel
 from .process import Process
 
 
@@ -37,6 +38,7 @@ class Node:
         self.system = (kind(self.folder, lab.about['packages'], lab.about['suite'])
                        if number in lab.about['systemd'] else None)
         self.device = '/dev/vda' if lab.about['bus'] == 'virtio' else '/dev/nvme0n1'
+        self._is_arm64 = number in lab.about['arm64']
         self._agent = None
         self._asleep = False    # it has the memory of a saved machine, and no devices yet
         self._replaced = {}     # path in the machine: file of the host
@@ -84,13 +86,16 @@ class Node:
 
     def _command(self, number, sockets, console, more=(), append=None):
         lab = self.lab
-        return qemu.command(number, sockets, lab.kernel, lab.initrd, lab.host,
+        kernel = Kernel.stock('arm64') if self._is_arm64 else lab.kernel
+        initrd = kernel.initramfs() if self._is_arm64 else lab.initrd
+        return qemu.command(number, sockets, kernel, initrd, lab.host,
                             lab.about['mem'], lab.about['smp'], console, more,
                             append or lab.about['append'])
 
     def _may_skip_boot(self):
         lab = self.lab
         return not (self.system or lab.host['kvm'] or lab.kernel.arch or lab.about['counted']
+                    or self._is_arm64
                     or lab.about['bus'] == 'nvme')      # QEMU loads no state beside such a disk
 
     def booted(self):
