@@ -50,11 +50,11 @@ def pod_spec(script, *claims, **more):
 
 
 class Cluster(contextlib.ExitStack):
-    """say: what tells the story"""
+    """say: what tells the story.  witness: n3 is only that"""
 
-    def __init__(self, lab, say):
+    def __init__(self, lab, say, witness=False):
         super().__init__()
-        self.lab, self.say = lab, say
+        self.lab, self.say, self.witness = lab, say, witness
         self.nodes = [lab.node(1), lab.node(2)]
         self.plane = self.enter_context(ControlPlane(lab))
         self.call = self.plane.call
@@ -71,8 +71,11 @@ class Cluster(contextlib.ExitStack):
     def form_pool(self):
         first, second, third = self.lab
         _pool.form_with_systemd(self.lab, first, second)
-        _pool.prepare(self.lab, [third])
-        _pool.join(third, first)
+        if self.witness:
+            _pool.add_witness(third, first)
+        else:
+            _pool.prepare(self.lab, [third])
+            _pool.join(third, first)
 
     def start(self):
         """A running cluster and a pool, which is where the page begins."""
@@ -109,8 +112,8 @@ class Cluster(contextlib.ExitStack):
         self.wait(lambda: not self.call(pods)['items'], 'them to go')
         self.sidecars = Sidecars(self.plane, self.drivers[self.nodes[0]])
 
-    def follow_page(self):
-        for _, command in commands('A first pod', PAGE):
+    def type_in(self, lines):
+        for _, command in lines:
             if command.startswith('apt install'):
                 self.say(f'# {command}')
                 self.install()
@@ -118,6 +121,9 @@ class Cluster(contextlib.ExitStack):
                 self.kubectl(command)
             if command.endswith('manifest.yaml'):
                 self.replace_sidecars()
+
+    def follow_page(self):
+        self.type_in(commands('A first pod', PAGE))
         node = self.wait(lambda: self.runs_on('hello'), 'the first pod')
         self.wait(lambda: self.read(node, 'starts'), 'its file')
         self.kubectl('kubectl get pod/hello pvc/hello')
@@ -149,7 +155,7 @@ class Cluster(contextlib.ExitStack):
         return node.run(f'cat /var/lib/kubelet/plugins/*/csi/raftblk/*/globalmount/{file}',
                         check=False).out
 
-    def start_writer(self):
+    def start_writer(self, kind='raftblk'):
         """Return the node of the StatefulSet's pod."""
         spec, labels = pod_spec(WRITER), {'app': 'writer'}
         spec['containers'][0]['volumeMounts'].append({'name': 'data', 'mountPath': '/data'})
@@ -157,7 +163,7 @@ class Cluster(contextlib.ExitStack):
             'metadata': {'name': 'writer'},
             'spec': {'selector': {'matchLabels': labels},
                      'template': {'metadata': {'labels': labels}, 'spec': spec},
-                     'volumeClaimTemplates': [claim('data', '32Mi')]}})
+                     'volumeClaimTemplates': [claim('data', '32Mi', kind)]}})
         return self.wait(lambda: self.runs_on('writer-0'), 'the writer')
 
     def watch_writer(self, node):

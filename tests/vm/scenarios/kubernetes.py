@@ -8,7 +8,8 @@ import _kube_node
 import _pool
 from _common import expect
 from _kube_sidecars import CLAIMS, SNAPSHOTS, VOLUMES
-from _kubernetes import PODS, Cluster, claim, pod_spec
+from _kubernetes import PAGE, PODS, Cluster, claim, pod_spec
+from _page import commands
 
 LAB = {'nodes': 3, 'disk': '1G', 'mem': 1024, 'systemd': [1, 2], 'slow': 2,
        'extra_disks': {'kube': '128M'},
@@ -17,6 +18,11 @@ LAB = {'nodes': 3, 'disk': '1G', 'mem': 1024, 'systemd': [1, 2], 'slow': 2,
        'modules': ['dm_mod', 'dm_thin_pool', 'dm_snapshot', 'xfs', 'loop']}
 TIMEOUT = 2400
 LONG = True
+VARIANTS = {
+    'kubernetes_witness': {
+        'TITLE': 'On two servers and a witness, a claim of raftblk-pool outlasts its node.',
+        'ARGS': {'witness': True}},
+}
 
 DATA = 'data-writer-0'
 
@@ -147,23 +153,40 @@ def cut(cluster, node, last):
     expect(f'records of {node.name}', cluster.records(new).count(node.name), theirs)
 
 
-def run(lab):
-    with Cluster(lab, lab.say) as cluster:
+def with_three_copies(cluster):
+    cluster.follow_page()
+    delete(cluster, '-f /usr/share/raftblk-csi/example.yaml', 0)
+    node = cluster.start_writer()
+    cluster.sidecars.csi = cluster.drivers[cluster.other(node)]
+    last = cluster.watch_writer(node)
+    restarts(cluster, node, last)
+    growth(cluster, node, last)
+    copies(cluster, node, last)
+    raw_for_many(cluster)
+    delete(cluster, 'pod/reader pod/raw-n1 pod/raw-n2 pvc/restored pvc/cloned pvc/xfs pvc/raw', 1)
+    last = reboot(cluster, node, last)
+    last = power_cut(cluster, node, last)
+    cut(cluster, cluster.other(node), last)
+    delete(cluster, f'statefulset/writer pvc/{DATA} volumesnapshot/monday', 0)
+    _csi.expect_nothing_left(cluster.lab, list(cluster.lab))
+
+
+def with_witness(cluster):
+    """The page's example is left out, because its class names three copies."""
+    cluster.type_in(commands('A first pod', PAGE)[:-1])
+    node = cluster.start_writer('raftblk-pool')
+    last = cluster.watch_writer(node)
+    volume, = _pool.catalog(node)['volumes']
+    expect('copies and witnesses', (volume['copies'], len(volume['witnesses'])), (2, 1))
+    _pool.await_ok(cluster.lab, node)
+    power_cut(cluster, node, last)
+    delete(cluster, f'statefulset/writer pvc/{DATA}', 0)
+    _csi.expect_nothing_left(cluster.lab, cluster.nodes)
+    expect('logs on the witness', _pool.copies(cluster.lab.node(3)), [])
+
+
+def run(lab, witness=False):
+    with Cluster(lab, lab.say, witness) as cluster:
         cluster.start()
-        cluster.follow_page()
-        delete(cluster, '-f /usr/share/raftblk-csi/example.yaml', 0)
-        node = cluster.start_writer()
-        cluster.sidecars.csi = cluster.drivers[cluster.other(node)]
-        last = cluster.watch_writer(node)
-        restarts(cluster, node, last)
-        growth(cluster, node, last)
-        copies(cluster, node, last)
-        raw_for_many(cluster)
-        delete(cluster, 'pod/reader pod/raw-n1 pod/raw-n2 pvc/restored pvc/cloned pvc/xfs pvc/raw',
-               1)
-        last = reboot(cluster, node, last)
-        last = power_cut(cluster, node, last)
-        cut(cluster, cluster.other(node), last)
-        delete(cluster, f'statefulset/writer pvc/{DATA} volumesnapshot/monday', 0)
-        _csi.expect_nothing_left(lab, list(lab))
+        (with_witness if witness else with_three_copies)(cluster)
     lab.kill()      # LVM would wait for a daemon that these machines lack
