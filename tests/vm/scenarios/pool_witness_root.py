@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0
-"""A witness loses its root.  The advice of `join` removes its logs, and nothing else."""
+"""A witness loses its root.  The tool says so, and its advice removes only the logs."""
 
 import re
 
 import _lost_root
 import _pool
-from _common import expect
+from _common import expect, refused
 from _page import type_on
 from _pool import POOL
 from _shards import GROUP, logical_volumes
@@ -28,6 +28,9 @@ def run(lab):
     tag = f'--addtag raftblk_pool={n1.status(POOL)["uuid"]}'
     _pool.down(n3)
     _lost_root.zero(n3, _lost_root.SUPERBLOCKS)
+    for words in f'up {POOL}', 'up', 'status':
+        refused(n3, words, 'gives this machine a new root')
+    refused(n3, 'up other', 'no member')
     join = _lost_root.invite(n1, n3, _lost_root.status_advice(lab, n1))
 
     lab.say("a thin pool with a copy has the pool's tag too, and so has another logical volume")
@@ -38,7 +41,7 @@ def run(lab):
                 f'--addtag raftblk_copy={n1.status(f"{POOL}/a")["uuid"]}'):
         type_on(n3, f'lvm lvcreate {tag} {how} {GROUP}')
     before = set(logical_volumes(n3))
-    advice = re.search("'(lvremove .*?)'", type_on(n3, join, check=False).err)[1]
+    advice = re.search("run '(lvremove .*?)' here", type_on(n3, join, check=False).err)[1]
     type_on(n3, f'lvm {advice} --yes')
     expect('what the advice has removed', before - set(logical_volumes(n3)), logs)
 

@@ -143,7 +143,7 @@ static int check_root_is_lost(const struct lv *root, const struct join *join, co
  * A witness cannot lead, so it could not give its logs the machine's new node id.  The advice names
  * each log, because a thin pool and its copies have the pool's tag too.
  */
-static int check_no_logs(const struct lvm_listing *l, const struct raftblk_super *s)
+static int check_no_logs(const struct lvm_listing *l, const struct raftblk_super *s, bool is_up)
 {
 	char *logs __free = NULL;
 	size_t size = 0;
@@ -159,9 +159,9 @@ static int check_no_logs(const struct lvm_listing *l, const struct raftblk_super
 	if (!size)
 		return EXIT_OK;
 	return fail(REFUSED(EXISTS), "this machine still has logs of the pool '%s'. If 'raftblk "
-		    "status %s' on another machine shows that all copies work, run 'raftblk down "
-		    "%s' and 'lvremove%s' here, and this command again", s->name, s->name, s->name,
-		    logs);
+		    "status %s' on another machine shows that all copies work, run %s'lvremove%s' "
+		    "here, and this command again", s->name, s->name,
+		    is_up ? FORMAT("'raftblk down %s' and ", s->name) : "", logs);
 }
 
 /* An older module starts no copy that names the former node id. */
@@ -221,7 +221,7 @@ int pool_prepare_rejoin(struct nl *nl, const struct raftblk_super *s, const stru
 	thin = stock_of_pool(&l, LV_THIN_POOL, s->uuid);
 	if (lvm_has(&lvm, 0) && !is_up)
 		ret = check_root_is_lost(&lvm.lv[0], q->join, s->name);
-	ret = ret ?: check_no_logs(&l, s);
+	ret = ret ?: check_no_logs(&l, s, is_up);
 	if (!ret && thin && q->witness)
 		ret = fail(REFUSED(EXISTS), "this machine still has the thin pool %s, so it was no witness; "
 			   "leave out --role", thin->path);

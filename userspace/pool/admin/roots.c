@@ -107,7 +107,7 @@ void roots_show_old(struct nl_volume *root)
 /* ---- a lost root ---- */
 
 /* A root that is up, or not active, may be whole. */
-static bool has_root(const struct lvm_listing *l, const struct lv *thin)
+static bool has_root(const struct lvm_listing *l, const struct lv *part)
 {
 	struct raftblk_super s;
 
@@ -115,7 +115,7 @@ static bool has_root(const struct lvm_listing *l, const struct lv *thin)
 		struct lv root = *lv;
 
 		if (lv->kind != LV_ROOT ||
-		    (memcmp(lv->pool, thin->pool, sizeof(lv->pool)) && !lv->begun))
+		    (memcmp(lv->pool, part->pool, sizeof(lv->pool)) && !lv->begun))
 			continue;
 		root.active = true;
 		if (home_in_use(lv->path) || !supers_are_lost(copy_read_super(&root, &s)))
@@ -130,6 +130,26 @@ static bool has_copies(const struct lvm_listing *l, const struct lv *thin)
 		if (lv->kind == LV_COPY && !memcmp(lv->pool, thin->pool, sizeof(lv->pool)))
 			return true;
 	return false;
+}
+
+/* A log's name does not show where the pool's name ends, because both may have dashes. */
+static int tell_lost_on_witness(const struct lvm_listing *l, const char *name)
+{
+	char start[LVM_NAME] = "";
+
+	if (name)
+		lvm_make_name(start, name, "");
+	for_each_lv(lv, l) {
+		if (!lv_is_witness_log(lv, lv->pool) ||
+		    strncmp(lv_name(lv), start, strlen(start)) || has_root(l, lv))
+			continue;
+		return fail(EXIT_ERROR, "%s is the log of a witness, but this machine's root is "
+			    "gone or has lost its superblocks. Run 'raftblk status %s' on another "
+			    "machine, and then the 'raftblk member replace' that it names. That "
+			    "prints the command which gives this machine a new root", lv->path,
+			    name ?: "POOL");
+	}
+	return EXIT_OK;
 }
 
 int roots_tell_lost(const char *name)
@@ -147,5 +167,5 @@ int roots_tell_lost(const char *name)
 			   "lost its superblocks. Run 'raftblk status %s' on another machine, and then the "
 			   "'raftblk member replace' that it names. " NEW_ROOT_TEXT, lv->path, pool, pool);
 	}
-	return ret;
+	return ret ?: tell_lost_on_witness(&l, name);
 }

@@ -24,8 +24,8 @@ void root_tell_old(const struct copy *old, FILE *out);
 void roots_show_old(struct nl_volume *root);
 
 /*
- * Does LVM have a thin pool whose root is gone or has no superblock?  Then print how this machine
- * comes back, and return EXIT_ERROR.  @name: only for that pool, or NULL
+ * Does LVM have a thin pool or a witness's log whose root is gone or has no superblock?  Then print
+ * how this machine comes back, and return EXIT_ERROR.  @name: only for that pool, or NULL
  */
 int roots_tell_lost(const char *name);
 
