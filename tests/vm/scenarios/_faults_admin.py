@@ -122,8 +122,8 @@ class Admin:
                  self._rescue_one),
                 (f"'raftblk rescue {one.path} --force' goes on", self._rescue_one),
                 (f'{one.name}: [^:]*restore a backup', self._replace_one),
-                (f"{node.name} (does not answer, or )?has no thin pool .*?'raftblk up",
-                 lambda node, _: self.up(node)),
+                (f"{node.name} (does not answer, or )?(has no thin|does not list the) pool"
+                 ".*?'raftblk up", lambda node, _: self.up(node)),
                 (f'systemctl start raftblk-tend@{POOL}', lambda node, _: self._tend(node))):
             found = re.search(pattern, text)
             if found and act(node, found) is not False:
@@ -143,6 +143,10 @@ class Admin:
         self._unmount()
         member = next(other for other in self.nodes if other is not node)
         join = _lost_root.invite(member, node, _lost_root.status_advice(self.lab, member))
+        if node is self.site.witness:
+            refusal = self.type(node, join, check=False).err
+            for command in re.findall("'((?:raftblk down|lvremove) .*?)'", refusal):
+                self.type(node, re.sub('^lvremove', 'lvm lvremove --yes', command))
         said = self.type(node, join, check=self.site.state.one.home != node.number)
         if said.rc:
             expect('join asks whether the disk was set back', 'add --force' in said.err)
@@ -202,10 +206,10 @@ class Admin:
         if self._has_restored or self.r.has_lost_one:
             return False
         home = self.site.state.one.home
-        one, home = self._detach_one([node for node in self.nodes if node.number != home])
+        one, home = self._detach_one([node for node in self.site.servers if node.number != home])
         self.type(home, f'raftblk rescue {one.path} --force --yes')
         one.rescues += 1
-        self.site.attach(one, self.nodes)
+        self.site.attach(one, self.site.servers)
         home.run(['blkdiscard', '--force', '--zeroout', self.site.device(one, home)], timeout=120)
         self._restore(one, one.saved, home)
         return True
@@ -225,7 +229,7 @@ class Admin:
         """Status also says this of a copy that will start again."""
         if not self.r.has_lost_one:
             return False
-        old, home = self._detach_one(self.nodes)
+        old, home = self._detach_one(self.site.servers)
         self.type(home, f'raftblk delete {old.path} --yes --force')
         new = self.site.make_one(home)
         new.record, new.saved = old.record, old.saved

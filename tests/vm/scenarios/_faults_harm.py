@@ -129,7 +129,7 @@ def refuse_writes(node, where):
 
 def writes_are_refused(r):
     """As a full array does, below one machine or below all.  No copy is the worse for it."""
-    nodes = r.site.nodes if r.random.random() < 0.3 else [r.victim]
+    nodes = r.site.servers if r.random.random() < 0.3 else [r.victim]
     begun = list(map(copies_begun, r.site.nodes))
     r.get_busy()
     for node in nodes:

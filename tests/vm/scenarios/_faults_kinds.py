@@ -71,6 +71,10 @@ def count_stops(r, volume):
 
 def change_lvm(r, is_hit):
     """Start a job.  If it leaves the victim's LVM alone, a backup to nowhere follows."""
+    if r.hits_witness:
+        r.start_job_for_witness()
+        r.lab.wait(is_hit, 300, 'LVM to be hit', every=0.1)
+        return
     r.start_job(r.victim)
     r.lab.wait(lambda: is_hit() or r.job.has_ended(), 300, 'the job', every=0.1)
     if not is_hit():
@@ -319,3 +323,6 @@ KINDS = {
     'crowded': _faults_harm.copy_is_lost_beside_snapshot,
     'refused': _faults_harm.writes_are_refused,
 }
+# These need what a witness lacks: a thin pool, a version map, or a copy that `balance` moves.
+ON_SERVERS = ('thin-fail', 'thin-tear', 'thin-sector', 'thin-full', 'bad-block', 'crowded',
+              'refused', 'map', 'move')

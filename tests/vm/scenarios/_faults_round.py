@@ -23,13 +23,19 @@ class Round:
     has_lost_one: that copy cannot come back
     after_advice: ends the fault
     needs_image: the machine whose older images have a root that was replaced
+    user: the victim, or a server if the victim is the witness, which can attach nothing
+
+    on_server: the victim must not be the witness
     """
 
-    def __init__(self, site, random, work):
+    def __init__(self, site, random, work, on_server=False):
         self.site, self.lab, self.random = site, site.lab, random
-        state, nodes = site.state, site.nodes
+        state, nodes = site.state, site.servers if on_server else site.nodes
         self.victim = random.choice([*nodes, self.lab.node(state.one.home)])
-        self.writes_on = {volume.name: random.choice(nodes) for volume in (state.db, state.one)}
+        self.writes_on = {volume.name: random.choice(site.servers)
+                          for volume in (state.db, state.one)}
+        self.hits_witness = self.victim is site.witness
+        self.user = self.writes_on[state.db.name] if self.hits_witness else self.victim
         self.admin = Admin(self)
         self.job = None
         self.stopped = set()
@@ -56,8 +62,8 @@ class Round:
         return self.site.state.one.home == self.victim.number
 
     def write_on_victim(self):
-        """The writer of db will run there, and keep its device open until the pool is well."""
-        self.writes_on[self.site.state.db.name] = self.victim
+        """The writer of db will run on the user, and keep its device open until all is well."""
+        self.writes_on[self.site.state.db.name] = self.user
         self._stays_open = True
 
     def get_busy(self):
@@ -83,6 +89,11 @@ class Round:
         kind = self.random.choice(kinds or ['backup'])
         volume = self.random.choice([state.db, *[state.one] * (state.one.home == node.number)])
         self.job = Job(self.site, kind, node, volume)
+
+    def start_job_for_witness(self):
+        """Its LVM changes only when a volume comes or goes."""
+        kind = 'delete' if self.site.state.extra else 'create'
+        self.job = Job(self.site, kind, self.victim, None, with_snapshot=False)
 
     def _write(self, volume, area, **options):
         writer = self.site.write(volume, area, self.writes_on[volume.name], **options)
@@ -136,7 +147,7 @@ class Round:
     def read(self):
         """Before any repair.  Only the volume with one copy may give errors."""
         state = self.site.state
-        running = [node for node in self.site.nodes if node not in self.stopped]
+        running = [node for node in self.site.servers if node not in self.stopped]
         if not running:
             return
         node = self.victim if self.victim in running else self.random.choice(running)
@@ -178,6 +189,6 @@ class Round:
         self.judge_job()
         expect('status says OK without the only copy', self.has_lost_one, False)
         if state.extra and not state.extra.users:
-            site.attach(state.extra, [self.victim])
-            site.status(self.victim)
-        site.judge_all(self.victim)
+            site.attach(state.extra, [self.user])
+            site.status(self.user)
+        site.judge_all(self.user)

@@ -19,7 +19,7 @@ SYSTEM = 'etc/raftblk etc/lvm/backup'
 
 @dataclasses.dataclass
 class Volume:
-    """home: the number of the machine with the only copy; 0 if each machine has one
+    """home: the number of the machine with the only copy; 0 if each server has one
     users: the numbers of the machines that have attached it
     saved: the bytes and the record of its newest backup
     rescues: each one makes a new volume of the same name
@@ -41,7 +41,7 @@ class Volume:
 class State:
     """What the host knows.
 
-    db has three copies, one has a single copy, and extra comes and goes.
+    db has a copy on each server, one has a single copy, and extra comes and goes.
     snapshot: the name and the record of the snapshot of db
     spoiled: the machines whose thin pool was repaired or set back since that snapshot began
     ids: {number: node id} of the machines that have got a new root
@@ -71,11 +71,15 @@ def copy_disk(source, target):
 
 
 class Site:
-    """nodes: the three machines of the pool.  spares: the others, which are off between faults"""
+    """nodes: the three machines of the pool.  spares: the others, which are off between faults
+    servers: those of the three that keep data.  With witness, n3 is none
+    """
 
-    def __init__(self, lab):
+    def __init__(self, lab, witness):
         self.lab = lab
         self.nodes, self.spares = lab.nodes[:3], lab.nodes[3:]
+        self.witness = lab.node(3) if witness else None
+        self.servers = [node for node in self.nodes if node is not self.witness]
         self.state = State()
         self.backups = f'{lab.state}/backups'
         self.images = {}        # machine: [(file, State)], the older images of its disk
@@ -89,11 +93,14 @@ class Site:
         """The thin pools are small, so they fill fast.  The groups have room for repairs."""
         for node in self.spares:
             node.kill()
-        n1, n2 = _pool.form(self.lab, [1, 2, 3], size='112M'), self.lab.node(2)
-        each(self.nodes, lambda node: node.run(f'lvm pvresize {node.device}', timeout=120))
+        n1, n2 = self.nodes[:2]
+        _pool.form(self.lab, [node.number for node in self.servers], size='112M')
+        each(self.servers, lambda node: node.run(f'lvm pvresize {node.device}', timeout=120))
+        if self.witness:
+            _pool.add_witness(self.witness, n1)
         _pool.create(n1, 'db', *SIZES)
         self.state.db = Volume('db', Record())
-        self.attach(self.state.db, self.nodes)
+        self.attach(self.state.db, self.servers)
         self.make_one(n2)
         for volume in self.state.volumes():
             self.fill_log(volume, n2)
@@ -108,7 +115,10 @@ class Site:
 
     def boot(self, node):
         node.start()
-        _pool.load(node)
+        if node is self.witness:
+            node.load()
+        else:
+            _pool.load(node)
         node.run('tar -x -C /', input=self._system[node])
 
     def take_image(self, node):
@@ -167,7 +177,7 @@ class Site:
         _pool.create(node, name, *SIZES, '--copies', '1')
         home, = map(self.state.number_of, _pool.places(node)[name])
         one = Volume(name, Record(), home)
-        self.attach(one, self.nodes)
+        self.attach(one, self.servers)
         self.lab.node(home).raftblk('set', one.path, 'io-timeout=15s')
         self.state.one = one
         return one

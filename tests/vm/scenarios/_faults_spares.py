@@ -19,9 +19,12 @@ def machine_ids(nodes):
     return sorted(node.status(POOL)['node_id'] for node in nodes)
 
 
+def voters(r):
+    return _pool.voters(other_machine(r), 'db', ('voter', 'witness'))
+
+
 def expect_voters(r, nodes):
-    expect('the machines whose copies of db vote', _pool.voters(other_machine(r), 'db'),
-           machine_ids(nodes))
+    expect('the machines that vote for db', voters(r), machine_ids(nodes))
 
 
 def without_victim(r, spare):
@@ -29,7 +32,7 @@ def without_victim(r, spare):
 
 
 @contextlib.contextmanager
-def spares(r, count):
+def spares(r, count, options=()):
     """They join with blank disks.  At the end they give their copies back, and are removed."""
     nodes, member = r.site.spares[:count], other_machine(r)
     for node in nodes:
@@ -37,8 +40,9 @@ def spares(r, count):
         node.start()
     _pool.prepare(r.lab, nodes)
     for node in nodes:
-        _pool.join(node, member)
-    r.lab.wait(lambda: all(machine['size'] for machine in _pool.catalog(member)['machines']), 30,
+        _pool.join(node, member, *options)
+    r.lab.wait(lambda: all(machine['size'] or machine['witness']
+                           for machine in _pool.catalog(member)['machines']), 30,
                'the spares to report their room', every=3)
     r.write_on_victim()
     yield nodes
@@ -50,29 +54,34 @@ def spares(r, count):
     expect_voters(r, r.site.nodes)
 
 
+def spare_like_victim(r):
+    return spares(r, 1, ('--role', 'witness') if r.hits_witness else ())
+
+
 def await_replacement(r, spare):
-    member, voters = other_machine(r), machine_ids(without_victim(r, spare))
+    member, wanted = other_machine(r), machine_ids(without_victim(r, spare))
     r.admin.type(member, f'raftblk set {POOL} replace-after=10s')
-    r.lab.wait(lambda: _pool.voters(member, 'db') == voters, 40, 'the copy to be replaced', every=5)
+    r.lab.wait(lambda: voters(r) == wanted, 40, 'the copy to be replaced', every=5)
     r.admin.type(member, f'raftblk set {POOL} replace-after=2h')
     expect('status names the victim', r.victim.name in r.admin.look(member))
 
 
 def disk_dies(r):
     """It works again after a restart, as if its controller had failed."""
-    with spares(r, 1) as (spare,):
+    with spare_like_victim(r) as (spare,):
         r.get_busy()
         r.victim.disks[0].ask(f'fail 0 {os.path.getsize(r.victim.disk_path)} rwf')
         await_replacement(r, spare)
         r.db_goes_on()
         r.read()
-        r.end_writers()
+        if not r.hits_witness:
+            r.end_writers()
         r.site.keep_system(r.victim)
         r.cut([r.victim])
 
 
 def cut_off(r):
-    with spares(r, 1) as (spare,):
+    with spare_like_victim(r) as (spare,):
         r.get_busy()
         r.lab.partition([node.number for node in without_victim(r, spare)])
         await_replacement(r, spare)
@@ -86,8 +95,8 @@ def order(r, command):
     r.start_writers()
     r.lab.say(f'{node.name}# {command}')
     running = node.spawn(command)
-    r.lab.wait(lambda: running.ended() or len(_pool.places(node)['db']) > 3, 30, 'the order',
-               every=2)
+    r.lab.wait(lambda: running.ended() or len(_pool.places(node)['db']) > len(r.site.servers), 30,
+               'the order', every=2)
     r.perhaps_start_job()
     running.wait(300 * r.lab.patience(), check=True)
     r.db_goes_on()
@@ -104,7 +113,7 @@ def release_copy(r):
 
 def copy_moves(r):
     release_copy(r)
-    with spares(r, 1) as (spare,):
+    with spare_like_victim(r) as (spare,):
         order(r, f'raftblk balance {POOL}/db --from {r.victim.name} --to {spare.name}')
         expect_voters(r, without_victim(r, spare))
         r.read()
@@ -113,9 +122,12 @@ def copy_moves(r):
 
 
 def count_changes(r):
-    """The spares have not attached db, so their copies go."""
-    with spares(r, 2):
-        order(r, f'raftblk set {POOL}/db copies=5')
-        expect_voters(r, r.lab)
-        r.admin.type(r.victim, f'raftblk set {POOL}/db copies=3 --yes')
+    """The spares have not attached db, so their copies go.  A witness leaves, and comes back."""
+    servers = r.site.servers
+    with spares(r, 1 if r.site.witness else 2) as nodes:
+        order(r, f'raftblk set {POOL}/db copies={len(servers + nodes)}')
+        expect_voters(r, servers + nodes)
+        r.admin.type(r.victim, f'raftblk set {POOL}/db copies={len(servers)} --yes')
+        if r.site.witness:
+            r.admin.mend()
         expect_voters(r, r.site.nodes)

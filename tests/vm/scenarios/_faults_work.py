@@ -83,8 +83,9 @@ class Job:
     leftover: (the name, the words that delete it) of what may or may not exist if the job fails
     """
 
-    def __init__(self, site, kind, node, volume):
+    def __init__(self, site, kind, node, volume, with_snapshot=True):
         state = site.state
+        snapshot = state.snapshot if with_snapshot else ()
         self.kind, self.node, self.leftover = kind, node, ()
         if kind == 'backup':
             act = back_up, site, node, volume
@@ -96,9 +97,9 @@ class Job:
         elif kind == 'create':
             name = state.new_name('x')
             self.leftover = name, ('delete', f'{POOL}/{name}', '--yes')
-            act = create, site, node, name, state.snapshot
+            act = create, site, node, name, snapshot
         else:
-            self.leftover = self._give_up(site)
+            self.leftover = self._give_up(site, snapshot)
             act = delete, self.node, *self.leftover[1]
         site.lab.say(f'meanwhile on {self.node.name}: {kind} '
                      f'{self.leftover[0] if self.leftover else volume.name}')
@@ -106,11 +107,11 @@ class Job:
         self._future = pool.submit(*act)
         pool.shutdown(wait=False)
 
-    def _give_up(self, site):
+    def _give_up(self, site, snapshot):
         """The snapshot goes once its clone has been judged, and then the clone."""
         state = site.state
-        if state.snapshot:
-            name, state.snapshot = state.snapshot[0], ()
+        if snapshot:
+            name, state.snapshot = snapshot[0], ()
             return name, ('snapshot', 'delete', f'{state.db.path}@{name}')
         extra, state.extra = state.extra, None
         self.node = site.lab.node(extra.users[0])

@@ -22,6 +22,9 @@ The judgement follows guarantees.md, and leaves out what that page does not prom
 - The tool may give up the volume with one copy, if its disk is set back, or if its thin pool, its
   log or both superblocks are damaged.  Then its backup is restored.
 
+In pool_faults_witness, n3 is only a witness, and the first volume has two copies.  The faults in
+ON_SERVERS hit a server, and the others any machine.
+
 A replay draws the same faults, but the timing differs, so a race may need several runs.
 pool_faults_planted takes three guards out of the tool, and a seed has to show the harm of each.
 
@@ -45,7 +48,7 @@ from rblab.scenario import in_a_line
 import _faults_work
 import _pool
 from _common import expect
-from _faults_kinds import KINDS
+from _faults_kinds import KINDS, ON_SERVERS
 from _faults_round import Round
 from _faults_site import Site
 from _snapshots import listed
@@ -55,6 +58,12 @@ LAB = {'nodes': 5, 'disk': '256M', 'mem': 384, 'slow': 3}
 TIMEOUT = 5400
 LONG = True
 DEBUG = True
+VARIANTS = {
+    'pool_faults_witness': {
+        'TITLE': 'Random faults below two servers and a witness give no wrong byte.',
+        'LAB': {'nodes': 4},
+        'ARGS': {'witness': True}},
+}
 
 # Faults make the module say much.  But it must not find its own state inconsistent.
 SAYS = (r'^raftblk\d+ \((?!.*(inconsistent|error 117))', r'I/O error,? (on )?dev ',
@@ -76,10 +85,10 @@ def chosen(variable, known):
     return names
 
 
-def replay(seed):
+def replay(site, seed):
     given = ''.join(f' {name}={os.environ[name]}' for name in ('FAULTS', 'KINDS', 'WORK')
                     if name in os.environ)
-    return f'SEED={seed}{given} tests/vm/run pool_faults'
+    return f'SEED={seed}{given} tests/vm/run pool_faults{"_witness" * bool(site.witness)}'
 
 
 def judge_snapshot(site):
@@ -101,7 +110,7 @@ def run_seed(site, seed, faults, kinds, work):
     for number in range(faults):
         chance = random.Random(f'{seed}/{number}')
         kind = chance.choice(kinds)
-        r = Round(site, chance, work)
+        r = Round(site, chance, work, kind in ON_SERVERS)
         lab.say(f'seed {seed}, fault {number + 1}: {kind} on {r.victim.name}')
         KINDS[kind](r)
         r.finish()
@@ -124,9 +133,9 @@ def show_machines(lab):
             print(''.join(f'# {node.name}: {line}\n' for line in said.splitlines()), flush=True)
 
 
-def set_up(lab):
+def set_up(lab, witness=False):
     lab.allow(*_pool.SAYS, *SAYS)
-    site = Site(lab)
+    site = Site(lab, witness)
     site.form()
     for volume in site.state.volumes():
         _faults_work.back_up(site, lab.node(site.state.one.home), volume)()
@@ -134,10 +143,10 @@ def set_up(lab):
     return site
 
 
-def run(lab):
+def run(lab, witness=False):
     seeds, kinds = chosen_seeds(lab), chosen('KINDS', KINDS)
     work = chosen('WORK', _faults_work.NAMES)
-    site = set_up(lab)
+    site = set_up(lab, witness)
     failed, total, known = {}, collections.Counter(), 0
     for seed in seeds:
         if seed != seeds[0]:
@@ -152,7 +161,7 @@ def run(lab):
             show_machines(lab)
             failed[seed], known = in_a_line(error), len(lab.scan())
             lab.say(f'seed {seed} has failed: {failed[seed]}')
-            lab.say(f'to replay it: {replay(seed)}')
+            lab.say(f'to replay it: {replay(site, seed)}')
             continue
         total += tally
         lab.say(f'seed {seed} has passed')
@@ -161,4 +170,5 @@ def run(lab):
     for what, count in sorted(total.items()):
         lab.say(f'{count:5} {what}')
     if failed:
-        raise AssertionError('; '.join(f'{replay(seed)}: {why}' for seed, why in failed.items()))
+        raise AssertionError('; '.join(f'{replay(site, seed)}: {why}'
+                                       for seed, why in failed.items()))
