@@ -307,7 +307,7 @@ struct raftblk_disk_vote {
 #define RAFTBLK_MEMBER_PROMOTE	0x04	/* learner that becomes a voter when it has caught up */
 #define RAFTBLK_MEMBER_WITNESS	0x08	/* has a log, but no data area */
 #define RAFTBLK_MEMBER_STAYS	0x10	/* with OLD: stays as a learner when it loses its vote */
-#define RAFTBLK_MEMBER_ALONE	0x20	/* voter with data that commits alone; no other one may lead */
+#define RAFTBLK_MEMBER_ALONE	0x20	/* voter with data that commits alone; only it may lead */
 
 /**
  * struct raftblk_disk_member - one member of a configuration

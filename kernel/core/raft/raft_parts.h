@@ -131,7 +131,7 @@ struct raft_vote {
  *	raft_lag_ns() still needs it when the log has dropped the entry
  * @progress_at: leader: when @match last changed or, if later, when the first of the appends in
  *	flight was sent.  If that is long ago, the appends in flight are lost
- * @stored, @stored_at: leader beside a witness: how far this copy has stored the log, and since when
+ * @stored, @stored_at: leader beside a witness: how far this copy has the log, and since when
  * @awaited: since then, writes have waited for this copy to take a boundary
  * @log_first, @log_wrapped: first and wrapped of its log, by its last report
  * @holding: its last answer to a heartbeat said that it has the device open for writing

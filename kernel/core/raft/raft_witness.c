@@ -238,7 +238,8 @@ static bool should_be_alone(const struct raft *r, u32 others)
 		return r->witness.awake && witness_is_outrun(r, witness) &&
 		       (!others || r->peer[__ffs64(others)].incomplete);
 	for (i = 0; i < r->config.nr; i++)
-		if (others & 1U << i && raft_is_whole(&r->peer[i]) && r->peer[i].counted >= r->commit)
+		if (others & 1U << i && raft_is_whole(&r->peer[i]) &&
+		    r->peer[i].counted >= r->commit)
 			return false;
 	return true;
 }

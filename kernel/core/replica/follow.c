@@ -60,7 +60,7 @@ static void track_other(struct raftblk_replica *rep, const struct raftblk_entry 
 	/* End the committed writes first, because this entry may begin the count again. */
 	raftblk_stream_follow(rep);
 	raftblk_writers_step(&rep->writers, e, ++rep->followed);
-	rep->track.changed = rep->followed;
+	rep->changed = rep->followed;
 	raftblk_owner_is(&rep->ini, rep->writers.owner);
 	if (ends_shared_writing(rep, e))
 		raftblk_replica_event(rep, RAFTBLK_EVENT_OWNER, 0, rep->followed);

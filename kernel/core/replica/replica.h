@@ -193,6 +193,7 @@ static inline bool raftblk_gate_confirms(const struct raftblk_read_gate *gate, u
  * @once: NULL, unless this member writes large payloads once
  * @wishes: enum raftblk_wish
  * @followed: entries up to here were processed as committed entries
+ * @changed: the last of these entries that is no write
  * @writers: the table of writers as of @followed
  * @owed: owed[i]: messages to be sent to raft.config.member[i]; cleared when raft.config changes
  *
@@ -260,6 +261,7 @@ struct raftblk_replica {
 	struct raftblk_viewers viewers;		/* admin/view.c */
 
 	u64 followed;				/* follow.c */
+	u64 changed;				/* follow.c */
 	struct raftblk_writers writers;		/* follow.c */
 	struct raftblk_ckpt ckpt;		/* start.c, ckpt.c */
 	struct raftblk_save save;		/* ckpt.c */

@@ -79,7 +79,7 @@ void judge_witness(struct finding *f)
 
 	if (!volume_needs_witness(v) || (stands && state == PLACE_LEADERLESS))
 		return;
-	/* A drained machine makes no new log, so only a move or an undrain mends one that failed. */
+	/* A drained machine makes no new log, so a failed one needs a move or an undrain. */
 	if (p && state != PLACE_AWAY && catalog_is_drained(f->pool->catalog, p->machine))
 		judge_drained(f, p->machine);
 	if (state == PLACE_GOOD)

@@ -38,6 +38,11 @@ void raftblk_apply_seal(struct raftblk_replica *rep)
 	raftblk_writers_store(&rep->apply.writers, &rep->applied);
 }
 
+void raftblk_apply_seal_ahead(struct raftblk_replica *rep)
+{
+	raftblk_writers_store(&rep->writers, &rep->applied);
+}
+
 void raftblk_apply_probed(struct raftblk_replica *rep, u64 index)
 {
 	raftblk_pending_applied(&rep->apply.unprobed, index);

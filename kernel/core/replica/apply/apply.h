@@ -12,6 +12,8 @@ u64 raftblk_apply_limit(const struct raftblk_replica *rep);
 bool raftblk_replica_apply_next(struct raftblk_replica *rep, struct raftblk_action *a);
 /* Bring the sections of rep->applied up to date. */
 void raftblk_apply_seal(struct raftblk_replica *rep);
+/* The same, but with the writers as of rep->followed.  raftblk_apply_seal() has to undo that. */
+void raftblk_apply_seal_ahead(struct raftblk_replica *rep);
 /* A flush has shown that the device has kept all entries up to @index. */
 void raftblk_apply_probed(struct raftblk_replica *rep, u64 index);
 /* Bytes that must still be written to the data area to apply all entries of the log. */

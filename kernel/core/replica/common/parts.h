@@ -29,13 +29,11 @@ enum raftblk_wish {
  * @unapplied_bytes: sum of raftblk_apply_bytes() of the entries in (applied, @last]
  * @replay_end: entries up to here may be in the data area, because they may have been applied
  *	before the last restart
- * @changed: the last committed entry that is no write
  */
 struct raftblk_track {
 	u64 last;
 	u64 unapplied_bytes;
 	u64 replay_end;
-	u64 changed;
 	struct raftblk_writers writers;
 };
 
@@ -216,7 +214,7 @@ struct raftblk_owed {
 		u64 round;
 		u64 index;
 	} read;			/* io/read.c */
-	u64 boundary;		/* sync/serve.c */
+	u64 boundary;		/* sync/boundary.c */
 	struct raftblk_owed_list {
 		u64 ctx;
 		u64 from;

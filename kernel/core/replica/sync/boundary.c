@@ -11,14 +11,14 @@ static u64 witness_boundary(const struct raftblk_replica *rep)
 {
 	if (!rep->applied.index || raftblk_replica_is_witness(rep))
 		return 0;
-	return rep->track.changed <= rep->applied.index ? rep->followed : rep->applied.index;
+	return rep->changed <= rep->applied.index ? rep->followed : rep->applied.index;
 }
 
 void raftblk_boundary_step(struct raftblk_replica *rep)
 {
 	u64 index = witness_boundary(rep);
 
-	raft_set_boundary(&rep->raft, index, rep->track.changed <= index ? rep->track.changed : 0);
+	raft_set_boundary(&rep->raft, index, rep->changed <= index ? rep->changed : 0);
 }
 
 /* Only a leader answers.  If this member does not lead, the requester will ask again. */
@@ -67,8 +67,10 @@ static bool poll_boundary(struct raftblk_replica *rep, u32 slot, struct raftblk_
 		return true;
 	}
 	m->body_bytes = sizeof(*b);
-	raftblk_writers_store(index == rep->applied.index ? &rep->apply.writers : &rep->writers,
-			      &rep->applied);
+	if (index == rep->applied.index)
+		raftblk_apply_seal(rep);
+	else
+		raftblk_apply_seal_ahead(rep);
 	packed = !rep->applied.sections.bytes || put_sections(rep, m);
 	raftblk_apply_seal(rep);
 	if (!packed)
