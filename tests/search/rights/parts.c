@@ -65,6 +65,7 @@ static const struct span saved[] = {
 	FIELD(LEADS, rep.told.term),
 	FIELD(LEADS, rep.log.last),
 	FIELD(LEADS, rep.followed),
+	FIELD(LEADS, rep.changed),
 	FIELD(LEADS, rep.inherited),
 	UP_TO(LEADS, rep.writers, rep.writers.row[ROWS_MAX]),
 	UP_TO(LEADS, rep.track, rep.track.writers.row[ROWS_MAX]),
