@@ -121,16 +121,6 @@ REPLICA_TEST(older_disk_read, "completed writes outlast a reset disk and the los
 		check(read_byte(w, 15 * 8) == 15 + 20);
 }
 
-static enum raftblk_cause cause_at(struct world *w)
-{
-	struct raftblk_verdict v;
-	struct raftblk_facts f;
-
-	raftblk_replica_facts(&w->rep, now, &f);
-	raftblk_judge(&f, &v);
-	return v.cause;
-}
-
 REPLICA_TEST(older_disk_named, "within a minute all say that an older disk lets nobody lead")
 {
 	needed_and_set_back();
@@ -143,13 +133,13 @@ REPLICA_TEST(older_disk_named, "within a minute all say that an older disk lets 
 	W2->cut = false;
 	world_start(W3);
 	pass(5000);
-	check(W3->rep.raft.proof.index && cause_at(W2) == RAFTBLK_CAUSE_ELECTING);
+	check(W3->rep.raft.proof.index && verdict_at(W2).cause == RAFTBLK_CAUSE_ELECTING);
 	pass(50000);
-	check(cause_at(W2) == RAFTBLK_CAUSE_NOBODY_CAN_LEAD);
-	check(cause_at(W3) == RAFTBLK_CAUSE_NOBODY_CAN_LEAD);
+	check(verdict_at(W2).cause == RAFTBLK_CAUSE_NOBODY_CAN_LEAD);
+	check(verdict_at(W3).cause == RAFTBLK_CAUSE_NOBODY_CAN_LEAD);
 	world_start(W1);
 	pass(10000);
-	check(cause_at(W2) == RAFTBLK_CAUSE_NONE && cause_at(W3) == RAFTBLK_CAUSE_NONE);
+	check(verdict_at(W2).cause == RAFTBLK_CAUSE_NONE && verdict_at(W3).cause == RAFTBLK_CAUSE_NONE);
 }
 
 REPLICA_TEST(older_disk_of_two, "the one that led at the time continues with a disk that was reset")

@@ -79,16 +79,6 @@ static void restart_leader(void)
 	pass(10000);
 }
 
-static enum raftblk_cause cause_on(struct world *w)
-{
-	struct raftblk_verdict verdict;
-	struct raftblk_facts facts;
-
-	raftblk_replica_facts(&w->rep, now, &facts);
-	raftblk_judge(&facts, &verdict);
-	return verdict.cause;
-}
-
 REPLICA_TEST(rest_gets_nothing, "a witness that rests stores no write, and is no trouble")
 {
 	u32 records;
@@ -99,7 +89,7 @@ REPLICA_TEST(rest_gets_nothing, "a witness that rests stores no write, and is no
 	pass(20000);
 	check(W3->count[RAFTBLK_ACT_LOG_WRITE] == records && W3->rep.log.last < W1->rep.log.first);
 	for_each_world(w)
-		check(cause_on(w) == RAFTBLK_CAUSE_NONE && raftblk_health_find(&w->rep, 3)->rests);
+		check(verdict_at(w).cause == RAFTBLK_CAUSE_NONE && raftblk_health_find(&w->rep, 3)->rests);
 }
 
 REPLICA_TEST(rest_shows_dead_disk, "a witness that rests writes its disk now and then")
@@ -108,7 +98,7 @@ REPLICA_TEST(rest_shows_dead_disk, "a witness that rests writes its disk now and
 	write_some(1);
 	W3->hold = BIT_ACT(CKPT_WRITE);
 	pass(80 * 1000);
-	check(cause_on(W1) == RAFTBLK_CAUSE_STALLED);
+	check(verdict_at(W1).cause == RAFTBLK_CAUSE_STALLED);
 	world_release(W3);
 }
 
@@ -218,7 +208,7 @@ REPLICA_TEST(alone_damaged, "all say that nobody can lead if the log of the only
 	boot(W2);
 	pass(30000);
 	for_each_world(w)
-		check(cause_on(w) == RAFTBLK_CAUSE_NOBODY_CAN_LEAD);
+		check(verdict_at(w).cause == RAFTBLK_CAUSE_NOBODY_CAN_LEAD);
 }
 
 REPLICA_TEST(alone_verifies, "verify reads the only copy that is there beside a witness")
@@ -257,7 +247,7 @@ REPLICA_TEST(alone_is_told, "all members know since when one is alone, but no cl
 
 	go_alone();
 	since = W1->rep.raft.config.alone_since;
-	check(since && cause_on(W1) == RAFTBLK_CAUSE_ALONE && cause_on(W3) == RAFTBLK_CAUSE_ALONE);
+	check(since && verdict_at(W1).cause == RAFTBLK_CAUSE_ALONE && verdict_at(W3).cause == RAFTBLK_CAUSE_ALONE);
 	raftblk_replica_view(&W1->rep, &view);
 	check(!raftblk_config_decode(&seen, &view.config) && !raftblk_config_alone_id(&seen));
 	W1->map_saved = W1->rep.applied.index;
@@ -266,10 +256,10 @@ REPLICA_TEST(alone_is_told, "all members know since when one is alone, but no cl
 	pass(20000);
 	check(W2->rep.raft.role != RAFT_LEADER && W3->rep.raft.role != RAFT_LEADER);
 	check(raftblk_replica_alone(&W2->rep).id == 1 && raftblk_replica_alone(&W2->rep).since == since);
-	check(cause_on(W2) == RAFTBLK_CAUSE_DATA_MISSING);
+	check(verdict_at(W2).cause == RAFTBLK_CAUSE_DATA_MISSING);
 	boot(W1);
 	pass(20000);
-	check(raft_leads(&W1->rep.raft) && !is_alone() && cause_on(W1) == RAFTBLK_CAUSE_NONE);
+	check(raft_leads(&W1->rep.raft) && !is_alone() && verdict_at(W1).cause == RAFTBLK_CAUSE_NONE);
 	check(!memcmp(W1->data, W2->data, sizeof(W1->data)));
 }
 

@@ -4,16 +4,6 @@
 
 #define ALL	(1U << 1 | 1U << 2 | 1U << 3)
 
-static struct raftblk_verdict verdict_at(struct world *w)
-{
-	struct raftblk_verdict v;
-	struct raftblk_facts f;
-
-	raftblk_replica_facts(&w->rep, now, &f);
-	raftblk_judge(&f, &v);
-	return v;
-}
-
 static bool all_say(enum raftblk_cause cause, u32 spare)
 {
 	bool same = true;

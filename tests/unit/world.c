@@ -779,6 +779,16 @@ void start_made(void)
 		world_start(w);
 }
 
+struct raftblk_verdict verdict_at(struct world *w)
+{
+	struct raftblk_verdict v;
+	struct raftblk_facts f;
+
+	raftblk_replica_facts(&w->rep, now, &f);
+	raftblk_judge(&f, &v);
+	return v;
+}
+
 void lead_and_open(struct world *w)
 {
 	static struct raftblk_open open;

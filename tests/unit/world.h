@@ -143,6 +143,7 @@ void pass(u64 ms);
 /* Make it the leader. */
 void lead(struct world *w);
 void lead_and_open(struct world *w);
+struct raftblk_verdict verdict_at(struct world *w);
 
 struct raftblk_req *submit(struct world *w, u8 op, u64 sector, u32 nsect, u8 fill);
 int read_byte(struct world *w, u64 sector);	/* first byte of the sector, or -1 on error */
