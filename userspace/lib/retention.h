@@ -10,8 +10,9 @@ enum period { HOURLY, DAILY, WEEKLY, MONTHLY, PERIODS };
 /**
  * struct retention - the value of --keep; zeros without that option
  * @text: as it was typed
- * @last: so many of the newest stay
- * @periods: and one in each of so many hours, days, weeks and months that have any
+ * @last: the number of newest backups or snapshots to keep
+ * @periods: the numbers of hours, days, weeks and months that keep one each.  Empty periods do not
+ *	count
  */
 struct retention {
 	const char *text;
