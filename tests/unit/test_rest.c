@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A pool's volume with the copies 1 and 2, and the witness 3: resting, waking and going alone. */
+#include "../../kernel/core/raft/raft_internal.h"
 #include "../../kernel/core/replica/internal.h"
 #include "world.h"
 
@@ -125,6 +126,22 @@ REPLICA_TEST(rest_before_down, "a witness wakes before a copy goes down")
 	check(!change_now(W1, &c));
 	pass(500);
 	check(W3->rep.log.last == W1->rep.log.last);
+}
+
+REPLICA_TEST(rest_boundary_stays, "a witness is not whole before it has the boundary that it was told")
+{
+	struct raft *r = &W1->rep.raft;
+	struct raft_peer *witness = &r->peer[2];
+	struct raftblk_msg m = { };
+
+	start();
+	write_some(4);
+	raft_boundary_named(r, 2, r->commit);
+	r->witness.due = r->commit;
+	check(!raft_lead_poll(r, now, witness, &m) && witness->progress == RAFT_BEHIND);
+	check(!raft_is_whole(witness));
+	pass(2000);
+	check(raft_is_whole(witness));
 }
 
 REPLICA_TEST(alone_not_early, "a leader is not alone while the witness has all that a copy lacks")

@@ -508,7 +508,7 @@ static void raft_lead_leave_behind(struct raft *r, struct raft_peer *p)
 		p->owe.heartbeat = true;
 	}
 	p->progress = RAFT_BEHIND;
-	p->gap = r->log->first - 1;
+	p->gap = max(p->gap, r->log->first - 1);
 }
 
 bool raft_lead_poll(struct raft *r, u64 now, struct raft_peer *p, struct raftblk_msg *m)
