@@ -441,8 +441,14 @@ const struct raft_peer *raft_furthest(const struct raft *r, u32 mask);
  */
 bool raft_waits_for_data(const struct raft *r, u64 now);
 
-/* Is the member in @slot a pool's witness?  Its boundaries are routine, and are no catch-up. */
+/* Is the member in @slot a pool's witness? */
 bool raft_may_rest(const struct raft *r, u32 slot);
+/*
+ * Leader: does the member in @slot need a catch-up, and has it begun one?  The boundaries of a
+ * pool's witness are routine, and are no catch-up.
+ */
+bool raft_needs_catchup(const struct raft *r, u32 slot);
+bool raft_catches_up(const struct raft *r, u32 slot);
 /* Leader: does this witness get no entries now, because no commit needs it? */
 bool raft_rests(const struct raft *r, u32 slot);
 /* Leader: has this pool's witness still to acknowledge an entry or a boundary? */

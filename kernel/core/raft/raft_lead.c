@@ -604,10 +604,8 @@ u64 raft_load(struct raft *r, u32 ready, u64 from)
 
 bool raft_lag_is_known(const struct raft *r, u32 slot)
 {
-	const struct raft_peer *p = &r->peer[slot];
-
 	return r->role == RAFT_LEADER && !raft_rests(r, slot) &&
-	       (raft_is_self(r, slot) || (p->match && (!p->incomplete || raft_may_rest(r, slot))));
+	       (raft_is_self(r, slot) || (r->peer[slot].match && !raft_catches_up(r, slot)));
 }
 
 u64 raft_lag_ns(const struct raft *r, u64 now, u32 slot)

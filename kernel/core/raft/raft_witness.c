@@ -29,6 +29,16 @@ bool raft_may_rest(const struct raft *r, u32 slot)
 	return r->witness.on && !raftblk_member_has_data(&r->config.member[slot]);
 }
 
+bool raft_needs_catchup(const struct raft *r, u32 slot)
+{
+	return r->peer[slot].progress == RAFT_BEHIND && !raft_may_rest(r, slot);
+}
+
+bool raft_catches_up(const struct raft *r, u32 slot)
+{
+	return r->peer[slot].incomplete && !raft_may_rest(r, slot);
+}
+
 static bool is_copy(const struct raftblk_member *m)
 {
 	return raftblk_member_votes(m) && raftblk_member_has_data(m);

@@ -33,12 +33,14 @@ static int put_progress(struct sk_buff *skb, struct raftblk_replica *rep, u32 sl
 	const struct raft_peer *p = &rep->raft.peer[slot];
 	bool self = rep->raft.config.member[slot].id == rep->raft.id;
 	u64 match = min(p->match, rep->log.last);
-	bool routine = raft_may_rest(&rep->raft, slot);
-	u32 progress = routine && p->progress == RAFT_BEHIND ? RAFT_PROBE : p->progress;
+	u32 progress = p->progress;
 	u64 bytes;
 
+	if (progress == RAFT_BEHIND && !raft_needs_catchup(&rep->raft, slot))
+		progress = RAFT_PROBE;
 	if (!self && (nla_put_u32(skb, RAFTBLK_A_MEMBER_PROGRESS, progress) ||
-		      nla_put_u8(skb, RAFTBLK_A_MEMBER_INCOMPLETE, p->incomplete && !routine)))
+		      nla_put_u8(skb, RAFTBLK_A_MEMBER_INCOMPLETE,
+				 raft_catches_up(&rep->raft, slot))))
 		return -EMSGSIZE;
 	if (self)
 		match = rep->log.durable;

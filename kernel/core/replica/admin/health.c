@@ -163,8 +163,7 @@ static void look_as_leader(struct raftblk_replica *rep, struct raftblk_member_he
 	const struct raft *r = &rep->raft;
 	u64 match = h->id == r->id ? rep->log.durable : r->peer[slot].match;
 
-	set_incomplete(rep, h, h->id != r->id && r->peer[slot].incomplete &&
-		       !raft_may_rest(r, slot));
+	set_incomplete(rep, h, h->id != r->id && raft_catches_up(r, slot));
 	h->rests = raft_rests(r, slot) && r->peer[slot].lease_at;
 	h->lag_known = raft_lag_is_known(r, slot);
 	h->lag = rep->log.last - min(match, rep->log.last);

@@ -133,7 +133,7 @@ static int member_has_room(struct raftblk_replica *rep, struct raftblk_change *c
 		*room = rep->grow.room;
 		return status == -EINPROGRESS ? -EAGAIN : status;
 	}
-	if ((p->incomplete || p->progress == RAFT_BEHIND) && !raft_may_rest(&rep->raft, slot))
+	if (raft_catches_up(&rep->raft, slot) || raft_needs_catchup(&rep->raft, slot))
 		return -ESTALE;
 	if (!(raft_reachable(&rep->raft, rep->now) & (1U << slot)))
 		return raftblk_replica_unreachable(rep);

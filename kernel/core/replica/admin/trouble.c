@@ -135,7 +135,7 @@ u32 raftblk_troubles_seen(struct raftblk_replica *rep, struct raftblk_member_hea
 	const struct raft *r = &rep->raft;
 	const struct raft_peer *p = &r->peer[slot];
 	bool witness = h->id != r->id && raft_may_rest(r, slot);
-	bool behind = h->id != r->id && p->progress == RAFT_BEHIND && !witness;
+	bool behind = h->id != r->id && raft_needs_catchup(r, slot);
 	bool owes = witness ? raft_witness_lacks(r, slot) :
 			      match < rep->log.last && !h->incomplete && !behind;
 	u32 troubles = is_stalled(rep, h, match, owes) ? RAFTBLK_TROUBLE_STALLED : 0;

@@ -15,7 +15,7 @@ static enum raftblk_copy_state member_state(const struct raftblk_replica *rep,
 		return RAFTBLK_COPY_AWAY;
 	raftblk_member_facts(rep, h, &f);
 	f.away |= !f.self && !rep->raft.peer[slot].lease_at;
-	if (rep->raft.peer[slot].progress == RAFT_BEHIND && !raft_may_rest(&rep->raft, slot))
+	if (raft_needs_catchup(&rep->raft, slot))
 		f.troubles |= RAFTBLK_TROUBLE_BEHIND;
 	return raftblk_copy_state(&f);
 }
