@@ -6,6 +6,7 @@
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "../pool/admin/admin.h"
+#include "../pool/plan/snapshot.h"
 #include "verbs.h"
 
 static int delete_pooled(struct target *t, const struct args *a)
@@ -13,12 +14,13 @@ static int delete_pooled(struct target *t, const struct args *a)
 	bool force = a->opt[OPT_FORCE];
 	struct pool *p = t->pool;
 	struct pool_volume v;
-	const char *warning = FORMAT("This destroys all data of %s, on all machines.", t->typed);
 	int ret = target_open_pool(t) ?: pool_check_member(p) ?: pool_find_volume(p, t->name, &v) ?:
 		  pooled_check_deletion(p, &v, force || a->opt[OPT_DETACH]);
 
 	if (!ret && !a->opt[OPT_YES])
-		ret = confirm_if_terminal(warning, "volume", t->name);
+		ret = confirm_if_terminal(FORMAT("This destroys all data of %s%s, on all machines.", t->typed,
+						 snapshot_of_volume(p->catalog, v.name) ?
+						 " and of its snapshots" : ""), "volume", t->name);
 	ret = ret ?: pooled_delete(p, &v, force);
 	if (!ret)
 		printf("volume '%s' is deleted\n", t->typed);
@@ -50,9 +52,10 @@ const struct verb delete_verb = {
 	"volume's name. Without a terminal, as in a script, it only warns, and deletes the\n"
 	"volume even without --yes.\n"
 	"\n"
-	"It is refused while the volume has snapshots, while another machine has it attached,\n"
-	"or while the device is open here. A machine that has attached it and does not answer\n"
-	"is fenced first. A machine that is away frees its copy when it is back.\n"
+	"The snapshots that the timer of the whole pool has taken go with the volume. The\n"
+	"command is refused while the volume has other snapshots, while another machine has it\n"
+	"attached, or while the device is open here. A machine that has attached it and does\n"
+	"not answer is fenced first. A machine that is away frees its copy when it is back.\n"
 	"\n"
 	"With --detach, other machines may have it attached. The command is still refused if\n"
 	"one of them writes. A program that only reads there gets errors.\n"

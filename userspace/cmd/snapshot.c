@@ -40,6 +40,7 @@ static void add_json(struct json_object *list, const struct pool *p,
 	j_set_str(j, "state", state_of(snap));
 	j_set_u64(j, "time", snap->time / 1000000000);
 	j_set_u64(j, "size", snap->size);
+	j_set_bool(j, "scheduled", snap->scheduled);
 	j_set_bool(j, "has_majority", snapshot_has_majority(p->catalog, p->sight, snap));
 	machines = j_array(j, "machines");
 	snapshot_for_each_taker(t, snap)

@@ -76,7 +76,8 @@ def scaffold(order: Order) -> SnapshotId | None:
 
 def delete_scaffolds(of: VolumeId) -> None:
     """One is left if its call was cut off, and the claim was deleted before the next call."""
-    left = [snapshot for snapshot in tool.snapshots(of.pool) if snapshot.volume == of]
+    left = [one.id for one in tool.snapshots(of.pool).values()
+            if one.id.volume == of and not one.scheduled]
     if not all(names.is_of_volume(snapshot.name) for snapshot in left):
         return      # the volume stays, so nothing has to go
     for snapshot in left:

@@ -95,17 +95,18 @@ def volume(which: VolumeId) -> Volume:
 
 @dataclass(frozen=True)
 class Snapshot:
-    """state: ok, new or lost"""
+    """state: ok, new or lost.  scheduled: the pool's timer has taken it"""
 
     id: SnapshotId
     state: str
     size: int
     time: int
+    scheduled: bool
 
 
 def snapshots(pool: str) -> dict[SnapshotId, Snapshot]:
     listed = [Snapshot(SnapshotId(VolumeId(pool, one['volume']), one['name']), one['state'],
-                       one['size'], one['time'])
+                       one['size'], one['time'], one.get('scheduled', False))
               for one in _ask_pool(pool, 'snapshot', 'list')]
     return {one.id: one for one in listed}
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "../../../userspace/pool/plan/orders.h"
 #include "../../../userspace/pool/plan/snapshot.h"
 #include "unit.h"
 
@@ -133,7 +134,7 @@ static int order(s64 time, u32 last)
 			      (struct snapshot_purpose){ .keep.last = last, .every = HOUR });
 }
 
-static void test_timer(void)
+static void begin_with_volume(void)
 {
 	memset(&c, 0, sizeof(c));
 	catalog_add(&c, RECORD_MACHINE)->machine =
@@ -142,6 +143,11 @@ static void test_timer(void)
 		.name = "db", .state = VOLUME_READY, .nr_places = 1,
 		.place = { { 1, .seen = SEEN_GOOD } },
 	};
+}
+
+static void test_timer(void)
+{
+	begin_with_volume();
 	add("auto", 4, NOW);
 	add("auto", 4, NOW + 9000 * DAY);
 	add("auto", 0, NOW + HOUR);
@@ -151,6 +157,45 @@ static void test_timer(void)
 		add("other", 0, NOW);
 	check(order(NOW + HOUR, 9) == -EDQUOT, "it leaves a quarter of the catalog");
 	check(!order(NOW + HOUR, 2), "but goes on if it deletes one each time");
+}
+
+/* Return the result of the last order that was given. */
+static int delete_volume(const struct pool_volume *v)
+{
+	return order_prepare_delete(&c, v->uuid, NULL, 0) ?: order_delete(&c, v->uuid, NULL, 0);
+}
+
+static void test_deletion(void)
+{
+	struct pool_snapshot *timers, *other, *elsewhere;
+	struct pool_volume *v, *clone;
+
+	begin_with_volume();
+	v = catalog_named(&c, "db");
+	order(NOW, 9);
+	c = usual;
+	timers = snapshot_named(&c, "db", "auto-new");
+	timers->state = SNAPSHOT_GOOD;
+	elsewhere = add("auto", 4, NOW);
+	strcpy(elsewhere->volume, "wal");
+	elsewhere->scheduled = true;
+	other = add("auto", 4, NOW);
+	check(delete_volume(v) == -ENOTEMPTY && timers->state == SNAPSHOT_GOOD,
+	      "a snapshot of another timer keeps the volume, and those of the pool's timer");
+	other->state = SNAPSHOT_DELETED;
+	volume_user_add(v, 7);
+	check(delete_volume(v) == -EBUSY && timers->state == SNAPSHOT_GOOD, "so does a new user");
+	volume_user_remove(v, 7);
+	clone = &catalog_add(&c, RECORD_VOLUME)->volume;
+	*clone = (struct pool_volume){ .name = "clone", .uuid = { 9 }, .nr_cloners = 1 };
+	memcpy(clone->from, timers->uuid, sizeof(clone->from));
+	check(delete_volume(v) == -ENOTEMPTY && timers->state == SNAPSHOT_GOOD,
+	      "so does a clone that is being made");
+	clone->state = VOLUME_READY;
+	check(order_delete(&c, v->uuid, NULL, 0) == -ENOTEMPTY, "no snapshot outlives its volume");
+	check(!delete_volume(v) && timers->state == SNAPSHOT_DELETED && v->state == VOLUME_DELETED,
+	      "the snapshots of the pool's timer go with their volume");
+	check(elsewhere->state == SNAPSHOT_GOOD, "but not those of another volume");
 }
 
 void test_retention(void)
@@ -174,4 +219,5 @@ void test_retention(void)
 	test_wrong_clocks();
 	test_doubts();
 	test_timer();
+	test_deletion();
 }

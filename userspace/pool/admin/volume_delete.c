@@ -10,6 +10,7 @@
 #include "../local/fence.h"
 #include "../local/store.h"
 #include "../plan/orders.h"
+#include "../plan/snapshot.h"
 #include "admin.h"
 
 #define PATIENCE_MS	60000
@@ -25,7 +26,21 @@ struct deletion {
 	bool entered;
 };
 
-/* The users that the volume of @arg lists are fenced. */
+static int refuse(const struct pool *p, const struct pool_volume *v, int err)
+{
+	return err != -EBUSY ? pool_refused(p, v->name, err) :
+	       fail(REFUSED(IN_USE), "%s/%s was attached just now, and stays; 'raftblk status %s' says where",
+		    p->name, v->name, p->name);
+}
+
+/* For these two, the users that the volume of @arg lists are fenced. */
+static int prepare_deletion(struct pool *p, void *arg)
+{
+	const struct pool_volume *v = arg;
+
+	return refuse(p, v, order_prepare_delete(p->catalog, v->uuid, v->user, v->nr_users));
+}
+
 static int enter_deletion(struct pool *p, void *arg)
 {
 	struct deletion *d = arg;
@@ -33,9 +48,7 @@ static int enter_deletion(struct pool *p, void *arg)
 	int err = order_delete(p->catalog, v->uuid, v->user, v->nr_users);
 
 	d->entered |= !err;
-	return err != -EBUSY ? pool_refused(p, v->name, err) :
-	       fail(REFUSED(IN_USE), "%s/%s was attached just now, and stays; 'raftblk status %s' says where",
-		    p->name, v->name, p->name);
+	return refuse(p, v, err);
 }
 
 /* How many machines that answer have not freed their part? */
@@ -136,7 +149,7 @@ static void lift_fences(struct pool *p, const struct deletion *d)
 
 int pooled_check_deletion(const struct pool *p, const struct pool_volume *v, bool detach)
 {
-	if (volume_is_kept(p->catalog, v))
+	if (snapshots_keep_volume(p->catalog, v))
 		return pool_refused(p, v->name, -ENOTEMPTY);
 	return detach ? EXIT_OK : refuse_if_attached(p, v);
 }
@@ -150,7 +163,10 @@ int pooled_delete(struct pool *p, struct pool_volume *v, bool force)
 		ret = pooled_detach(p, v->name, force ? DOWN_FORCE : DOWN_IF_UNUSED);
 		volume_user_remove(v, p->self);
 	}
-	ret = ret ?: fence_users(p, &d, force) ?: store_change(p, enter_deletion, &d);
+	ret = ret ?: fence_users(p, &d, force);
+	if (!ret && snapshot_of_volume(p->catalog, v->name))
+		ret = store_change(p, prepare_deletion, v);
+	ret = ret ?: store_change(p, enter_deletion, &d);
 	if (ret)
 		lift_fences(p, &d);
 	else

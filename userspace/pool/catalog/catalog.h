@@ -267,6 +267,7 @@ struct former_id {
  * struct pool_snapshot - a snapshot
  * @volume: the name of its volume, which outlasts a rollback
  * @series: in a series, the length of @name without its time stamp; else 0
+ * @scheduled: the timer of the whole pool has taken it, so it goes with its volume
  * @group: the UUID that the volume had
  * @asker: the machine on which the command runs
  * @moment: the same for all snapshots of one attempt, and not 0.  It names their pauses
@@ -279,6 +280,7 @@ struct pool_snapshot {
 	char volume[RAFTBLK_NAME_LEN];
 	char name[RAFTBLK_NAME_LEN];
 	u8 series;
+	u8 scheduled;
 	u8 state;
 	u8 uuid[16];
 	u8 group[16];

@@ -269,6 +269,7 @@ static void code_snapshot(struct codec *c, struct pool_snapshot *s)
 	code_le32(c, &s->block_size);
 	code_le32(c, &s->extent);
 	code_takers(c, s);
+	code_u8(c, &s->scheduled, true);
 }
 
 /* The number of copies is in what is the tail for 0.4. */

@@ -300,9 +300,23 @@ int order_resize(struct catalog *c, const u8 *uuid, u64 size)
 }
 
 /* A rollback that cannot finish keeps its snapshot from being deleted, so it goes first. */
-bool volume_is_kept(const struct catalog *c, const struct pool_volume *v)
+static bool has_snapshots(const struct catalog *c, const struct pool_volume *v)
 {
 	return v->state == VOLUME_READY && snapshot_of_volume(c, v->name);
+}
+
+int order_prepare_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr)
+{
+	const struct pool_volume *v = catalog_volume(c, uuid);
+
+	if (!v || !has_snapshots(c, v))
+		return 0;
+	if (snapshots_keep_volume(c, v))
+		return -ENOTEMPTY;
+	if (has_other_user(v, fenced, nr))
+		return -EBUSY;
+	order_snapshots_delete_scheduled(c, v->name);
+	return 0;
 }
 
 int order_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr)
@@ -311,7 +325,7 @@ int order_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr)
 
 	if (!v || v->state == VOLUME_DELETED)
 		return 0;
-	if (volume_is_kept(c, v))
+	if (has_snapshots(c, v))
 		return -ENOTEMPTY;
 	if (has_other_user(v, fenced, nr))
 		return -EBUSY;

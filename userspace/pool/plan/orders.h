@@ -92,13 +92,14 @@ int order_attach(struct catalog *c, const u8 *uuid, u32 user);
 /* -ENOENT, -EAGAIN: as above; -ERANGE: it would shrink; -EFBIG: see volume_limit() */
 int order_resize(struct catalog *c, const u8 *uuid, u64 size);
 
-/* Do its snapshots keep @v from being deleted? */
-bool volume_is_kept(const struct catalog *c, const struct pool_volume *v);
-
 /*
+ * The first order deletes the snapshots that go with the volume.  Store that before the second
+ * order, so that no snapshot outlives its volume if a change is torn.
+ *
  * @fenced: the @nr users that can no longer write.  -EBUSY: another one has attached it;
- * -ENOTEMPTY: see volume_is_kept()
+ * -ENOTEMPTY: it has other snapshots
  */
+int order_prepare_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr);
 int order_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr);
 
 /* Delete a volume that could not be made.  -EBUSY: it has got ready meanwhile, and may have data */

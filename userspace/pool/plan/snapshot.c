@@ -268,6 +268,7 @@ int order_snapshot(struct catalog *c, const struct sight *s, const struct pool_s
 		return -EEXIST;
 	describe(&snap, v);
 	snap.state = SNAPSHOT_ASKED;
+	snap.scheduled = !!purpose.every;
 	snap.asker = s->self;
 	snap.serial = next_serial(c);
 	snap.nr_takers = 0;
@@ -362,6 +363,26 @@ int order_snapshot_delete(struct catalog *c, const u8 *uuid)
 	if (snap)
 		snap->state = SNAPSHOT_DELETED;
 	return 0;
+}
+
+static bool goes_with_volume(const struct catalog *c, const struct pool_snapshot *snap)
+{
+	return snap->scheduled && !is_being_cloned(c, snap->uuid);
+}
+
+bool snapshots_keep_volume(const struct catalog *c, const struct pool_volume *v)
+{
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		if (belongs_to(&r->snapshot, v->name) && !goes_with_volume(c, &r->snapshot))
+			return v->state == VOLUME_READY;
+	return false;
+}
+
+void order_snapshots_delete_scheduled(struct catalog *c, const char *volume)
+{
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		if (belongs_to(&r->snapshot, volume) && goes_with_volume(c, &r->snapshot))
+			r->snapshot.state = SNAPSHOT_DELETED;
 }
 
 int order_snapshot_give_up(struct catalog *c, const struct sight *s, const u8 *uuid, u32 machine)

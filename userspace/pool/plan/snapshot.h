@@ -74,6 +74,10 @@ int order_snapshot_finish(struct catalog *c, const u8 *uuid);
 /* -EBUSY: a volume is being made from it */
 int order_snapshot_delete(struct catalog *c, const u8 *uuid);
 
+/* Does a snapshot keep @v from being deleted?  Those of the pool's timer go with the volume. */
+bool snapshots_keep_volume(const struct catalog *c, const struct pool_volume *v);
+void order_snapshots_delete_scheduled(struct catalog *c, const char *volume);
+
 /* Only @machine frees it.  -EBUSY: as above, or not finished; -ENODATA: no other machine has it */
 int order_snapshot_give_up(struct catalog *c, const struct sight *s, const u8 *uuid, u32 machine);
 
