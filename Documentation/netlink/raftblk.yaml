@@ -1178,6 +1178,13 @@ attribute-sets:
         value: 104
         type: u64
         doc: Where the first of the lost-blocks begins, in bytes.  Absent if there is none.
+      -
+        name: failed-write
+        value: 105
+        type: u64
+        doc: >-
+          Where the last write that has failed begins on this member's device, in bytes.  Absent
+          if there is none.  Since release 0.5.
   -
     name: client
     doc: A machine that may use the volume without a disk.
@@ -2283,6 +2290,7 @@ operations:
             - disk-silent
             - lost-blocks
             - first-lost
+            - failed-write
             - elsewhere
             - log-path
             - log-silent

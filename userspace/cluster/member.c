@@ -61,7 +61,7 @@ static int put_log_device(struct nl_disks *disks, char log[RAFTBLK_PATH_LEN])
 
 bool member_is_unusable(int err)
 {
-	return err == -EBADMSG || err == -EUCLEAN || err == -ENODATA ||
+	return err == -EBADMSG || err == -EUCLEAN || err == -ENODATA || err == -EILSEQ ||
 	       err == RAFTBLK_FAULT_SUSPECT;
 }
 

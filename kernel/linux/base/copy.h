@@ -43,6 +43,7 @@ struct raftblk_published_gate {
  *	0: it is idle now.  Written by the worker, read by anybody
  * @log_waits: the same for the log device
  * @log_failed: the last I/O error came from the log device; only the worker uses this
+ * @failed_write: 1 + the first sector of the last write that has failed on @path; 0: none has
  * @reads_wait: like @disk_waits, but for direct reads, and in raftblk_now() time.  Direct reads go
  *	past the worker, straight to the lower device.  If @direct_begun equals @direct_reads, none
  *	of them is in flight, and @reads_wait is out of date
@@ -92,6 +93,7 @@ struct raftblk_copy {
 	unsigned long disk_waits;
 	unsigned long log_waits;
 	bool log_failed;
+	atomic64_t failed_write;
 	bool testing;
 	u64 reads_wait;
 

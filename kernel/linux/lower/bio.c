@@ -91,6 +91,13 @@ static void lower_bio_put(struct bio *bio)
 
 /* Submitting */
 
+static void lower_bio_failed(struct raftblk_io *io, const struct bio *bio)
+{
+	raftblk_io_fail(io, blk_status_to_errno(bio->bi_status));
+	if (bio_op(bio) == REQ_OP_WRITE && bio->bi_iter.bi_size && io->dev == &io->copy->lower->main)
+		atomic64_set(&io->copy->failed_write, 1 + bio->bi_iter.bi_sector);
+}
+
 /* If the device was busy, submit the bio again.  Otherwise end it.  Any context. */
 static void lower_bio_ended(struct lower_bio *lb, blk_status_t status)
 {
@@ -103,7 +110,7 @@ static void lower_bio_ended(struct lower_bio *lb, blk_status_t status)
 		return;
 	}
 	if (unlikely(status))
-		raftblk_io_fail(io, blk_status_to_errno(status));
+		lower_bio_failed(io, &lb->bio);
 	lower_bio_put(&lb->bio);
 	raftblk_io_end(io);
 }

@@ -287,6 +287,10 @@ static int put_member(struct sk_buff *skb, struct raftblk_copy *copy, u32 slot,
 
 static int put_devices(struct sk_buff *skb, const struct raftblk_copy *copy)
 {
+	u64 failed_write = atomic64_read(&copy->failed_write);
+
+	if (failed_write && put_u64(skb, RAFTBLK_A_VOLUME_FAILED_WRITE, (failed_write - 1) << 9))
+		return -EMSGSIZE;
 	if (nla_put_string(skb, RAFTBLK_A_VOLUME_PATH, copy->path) ||
 	    put_u64(skb, RAFTBLK_A_VOLUME_LOG_SIZE, copy->grp.super.ring_sectors << 9) ||
 	    raftblk_put_latency(skb, RAFTBLK_A_VOLUME_LOG_LATENCY, &copy->log_time))

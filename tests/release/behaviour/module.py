@@ -17,7 +17,8 @@ MEMBER = {'flags': VOTER, 'connected-control': 1, 'connected-data': 1,
           **dict.fromkeys(('lag', 'lag-bytes', 'lag-time'), 0)}
 # A healthy volume has none of these.
 ABSENT = ('catchup', 'elsewhere', 'log-path', 'log-silent', 'log-failed', 'client', 'replaces',
-          'runs-at', 'copy-at', 'away', 'needs-release', 'troubles', 'unheard-id', 'alone-since')
+          'runs-at', 'copy-at', 'away', 'needs-release', 'troubles', 'unheard-id', 'alone-since',
+          'failed-write')
 
 
 class ListSpec(Spec):

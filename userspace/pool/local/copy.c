@@ -7,6 +7,7 @@
 #include "../../cluster/ask.h"
 #include "../../cluster/joining.h"
 #include "../../cluster/member.h"
+#include "../../disk/bad_sector.h"
 #include "../../disk/format.h"
 #include "../../disk/identity.h"
 #include "../../disk/layout.h"
@@ -457,8 +458,21 @@ static int check_super(const struct pool *p, const struct lv *lv, int *refusal)
 	return fail(REFUSED(DAMAGED), "%s " SUPERS_LOST_TEXT, lv->path);
 }
 
+/* The copy is down.  @stopped: what it was before, or NULL */
+static int check_sectors(const struct nl_volume *stopped, const struct lv *lv, int *refusal)
+{
+	if (!stopped || !stopped->has.failed_write ||
+	    !bad_sector_is_beside(lv->path, stopped->failed_write))
+		return EXIT_OK;
+	*refusal = -EILSEQ;
+	return fail(REFUSED(DAMAGED), "%s has stopped, because a write has failed beside a bad sector. The pool "
+		    "builds it again if the other copies work. If there are none, delete the volume's "
+		    "snapshots, which share that sector", lv->path);
+}
+
 int copy_start(struct pool *p, const u8 *uuid, int *refusal)
 {
+	const struct nl_volume *stopped = pool_copy_up(p, uuid);
 	const struct lv *lv = thin_find(p->thin, uuid);
 	char text[37];
 
@@ -468,7 +482,7 @@ int copy_start(struct pool *p, const u8 *uuid, int *refusal)
 	return copy_take_down(p, uuid, false) ?:
 	       (lv->active ? EXIT_OK : thin_activate(p->thin, lv)) ?:
 	       check_super(p, lv, refusal) ?: check_trust(p, lv, refusal) ?:
-	       member_up_pooled(p->nl, lv->path, refusal);
+	       check_sectors(stopped, lv, refusal) ?: member_up_pooled(p->nl, lv->path, refusal);
 }
 
 int copy_remove_lv(struct pool *p, const struct lv *lv, const char *ground)
