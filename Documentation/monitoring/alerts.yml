@@ -150,6 +150,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Volume {{ $labels.pool }}/{{ $labels.volume }} has lacked a copy for an hour'
+      - alert: RaftblkPoolProtectionLate
+        expr: max by (pool, uuid, volume, kind) (raftblk_pool_volume_protection_overdue) == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: 'Volume {{ $labels.pool }}/{{ $labels.volume }} has had no {{ $labels.kind }} for two periods'
+      - alert: RaftblkDiskRots
+        expr: max by (pool, uuid, machine) (raftblk_pool_machine_repaired_blocks) >= 20
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.machine }} has had to repair {{ $value }} blocks; check its disk'
       - alert: RaftblkTendStopped
         expr: raftblk_pool_tend_running == 0
         for: 2m

@@ -69,6 +69,11 @@ fires "one whose writes are on one machine" RaftblkPoolVolumeAlone '{uuid="1"}' 
 AFTER=61m fires "one that lacks a copy for long" RaftblkPoolVolumeLacksCopy '{uuid="1"}' \
 	"raftblk_pool_volume_good_copies{$A}=2x250" "raftblk_pool_volume_wanted_copies{$A}=3x250" \
 	"raftblk_pool_volume_good_copies{$B}=2x200 3x50" "raftblk_pool_volume_wanted_copies{$B}=3x250"
+AFTER=90m fires "snapshots that have stopped" RaftblkPoolProtectionLate '{uuid="1"}' \
+	"raftblk_pool_volume_protection_overdue{$A,kind=\"snapshot\"}=1x400" \
+	"raftblk_pool_volume_protection_overdue{$B,kind=\"snapshot\"}=1x100 0x300"
+fires "a disk that rots" RaftblkDiskRots '{uuid="1"}' \
+	"raftblk_pool_machine_repaired_blocks{$A}=20x30" "raftblk_pool_machine_repaired_blocks{$B}=19x30"
 fires "a machine without tend" RaftblkTendStopped '{instance="a",uuid="1"}' \
 	"raftblk_pool_tend_running{$A}=0x30" "raftblk_pool_tend_running{$B}=1x30"
 fires "a trouble of a pool that has no alert of its own" RaftblkPoolUnwell '{instance="a",uuid="1"}' \

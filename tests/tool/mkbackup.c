@@ -165,7 +165,7 @@ static int print_trouble(const char *path, u64 now, u64 uptime)
 {
 	begin(path, "/dev/null");
 	stamp_folder = dirname(strdup(path));
-	puts(stamp_judge(f.super.name, UUID_TEXT(f.super.uuid), now, uptime).trouble ?: "fine");
+	puts(stamp_judge(f.super.name, UUID_TEXT(f.super.uuid), 0, now, uptime).trouble ?: "fine");
 	return EXIT_OK;
 }
 

@@ -5,6 +5,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "../../kernel/core/base/crc.h"
 #include "../disk/etc.h"
@@ -109,6 +110,14 @@ void stamp_expect(const char *name, u32 every)
 	stamp_write(&s);
 }
 
+void stamp_forget(const char *name)
+{
+	struct stamp s;
+
+	if (stamp_read(&s, name))
+		unlink(s.path);
+}
+
 /* A volume that is new may have the name of a deleted one, and finds its stamp. */
 static bool is_of_volume(const struct stamp *s, const char *uuid)
 {
@@ -153,18 +162,20 @@ void stamp_round(const char *name, u64 good, u64 damage)
 }
 
 /* While this machine was off, the others may have made the backups. */
-struct stamp_verdict stamp_judge(const char *name, const char *uuid, u64 now, u64 uptime)
+struct stamp_verdict stamp_judge(const char *name, const char *uuid, u64 last, u64 now, u64 uptime)
 {
 	struct stamp_verdict v = { };
 	struct stamp s;
 
 	stamp_read(&s, name);
-	v.time = s.value[STAMP_TIME];
+	v.time = max(s.value[STAMP_TIME], last);
 	v.is_expected = s.value[STAMP_EVERY];
 	v.is_known = v.is_expected && is_of_volume(&s, uuid);
 	if (!v.is_known)
 		return v;
-	if (uptime >= TIMER_HAS_RUN && now > max(v.time, s.since) + 2 * s.value[STAMP_EVERY])
+	v.is_overdue = uptime >= TIMER_HAS_RUN &&
+		       now > max(v.time, s.since) + 2 * s.value[STAMP_EVERY];
+	if (v.is_overdue)
 		v.trouble = "overdue";
 	else if (s.value[STAMP_DAMAGE] + DAMAGE_IS_NEWS > now)
 		v.trouble = "a file is damaged";

@@ -3,9 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
-#include "../backup/stamp.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/kernels.h"
@@ -15,6 +13,7 @@
 #include "../view/health.h"
 #include "../view/status.h"
 #include "args.h"
+#include "reminders.h"
 #include "verbs.h"
 #include "watcher.h"
 
@@ -58,50 +57,31 @@ static void tell_of_kernel(const struct nl_volume *vol, const char *command)
 	strcpy(told, advice);
 }
 
-/* Add the troubles of the copies in @all that belong to @root, which is a pool or a volume. */
-static void find_backup_troubles(const struct nl_volume *root, struct nl_volume *all,
-				 char text[HEALTH_TEXT])
+/* As for the kernel, the state is unchanged.  While a trouble lasts, this tells of it once a day. */
+static void remind(struct nl_volume *volumes, const char *command)
 {
-	list_for_each(vol, all) {
-		bool pooled = vol->has.pool && !vol->is_pool;
-		const char *name = pooled ? FORMAT("%s/%s", vol->pool, vol->name) : vol->name;
-		const char *trouble;
+	static u64 quiet_until[REMINDERS];
+	struct reminder found[REMINDERS];
 
-		if (member_is_client(vol) || strcmp(pooled ? vol->pool : vol->name, root->name))
+	if (!reminders_find(volumes, found))
+		return;
+	for (u32 i = 0; i < REMINDERS; i++) {
+		const struct reminder *r = &found[i];
+		enum raftblk_grade state;
+
+		if (!r->volume)
+			quiet_until[i] = 0;
+		if (!r->volume || now_ms() < quiet_until[i])
 			continue;
-		trouble = stamp_judge(name, vol->uuid, time(NULL), boot_ms() / 1000).trouble;
-		if (trouble)
-			text_add(text, HEALTH_TEXT, "%s%s: %s", text[0] ? "; " : "Backups of ", name, trouble);
+		quiet_until[i] = now_ms() + REMIND_MS;
+		puts(r->why);
+		state = watched_find(r->volume->name)->told.state;
+		describe(r->volume, state, state);
+		setenv("RAFTBLK_SUBJECT", r->subject, true);
+		setenv("RAFTBLK_WHY", r->why, true);
+		setenv("RAFTBLK_NEXT", r->next, true);
+		run(command);
 	}
-}
-
-/* As for the kernel, the state is unchanged.  While there is any trouble, this tells once a day. */
-static void tell_of_backups(struct nl_volume *volumes, const char *command)
-{
-	struct nl_volume *all __put = NULL, *first = NULL;
-	struct nl nl __nl_close = { };
-	char text[HEALTH_TEXT] = "";
-	enum raftblk_grade state;
-	static u64 quiet_until;
-
-	if (nl_open(&nl, true) || nl_get_all(&nl, &all))
-		return;
-	list_for_each(vol, volumes) {
-		find_backup_troubles(vol, all, text);
-		first = first ?: text[0] ? vol : NULL;
-	}
-	if (!first)
-		quiet_until = 0;
-	if (!first || now_ms() < quiet_until)
-		return;
-	quiet_until = now_ms() + REMIND_MS;
-	puts(text);
-	state = watched_find(first->name)->told.state;
-	describe(first, state, state);
-	setenv("RAFTBLK_SUBJECT", "backups are overdue or damaged", true);
-	setenv("RAFTBLK_WHY", text, true);
-	setenv("RAFTBLK_NEXT", "see \"journalctl -u 'raftblk-backup@*'\" and 'raftblk backups DIR'", true);
-	run(command);
 }
 
 /* The verdict on a pool is about its volumes too. */
@@ -130,7 +110,7 @@ static int monitor_look(const struct args *a, struct nl_volume *volumes)
 	if (volumes && now >= next_slow_look) {
 		next_slow_look = now + SLOW_LOOK_MS;
 		tell_of_kernel(volumes, a->opt[OPT_RUN]);
-		tell_of_backups(volumes, a->opt[OPT_RUN]);
+		remind(volumes, a->opt[OPT_RUN]);
 	}
 	return EXIT_OK;
 }
@@ -156,8 +136,9 @@ const struct verb monitor_verb = {
 	"in its environment: RAFTBLK_VOLUME, RAFTBLK_STATE, RAFTBLK_BEFORE (the state\n"
 	"before), RAFTBLK_CAUSE, RAFTBLK_WHY, RAFTBLK_NEXT. RAFTBLK_SUBJECT sums it up.\n"
 	"\n"
-	"It also tells once if the newest kernel has no module, and once a day of backups that\n"
-	"are overdue or damaged. Then the state is unchanged.\n"
+	"It also tells once if the newest kernel has no module. It tells once a day of what a\n"
+	"timer is late with, of damaged backups, and of a pool's machine that has had to repair\n"
+	"many blocks. Then the state is unchanged.\n"
 	"\n"
 	"Example: raftblk monitor --run 'echo \"$RAFTBLK_WHY\" |\n"
 	"             mail -s \"$RAFTBLK_SUBJECT\" root'",

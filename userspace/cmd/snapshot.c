@@ -255,6 +255,7 @@ static int create_for_pool(struct target *t, const struct args *a)
 	struct schedule s = { .purpose.every = EVERY_DEFAULT, .dry_run = a->opt[OPT_DRY_RUN] };
 	char *series = FORMAT("%s", a->pos[1]), *pool = strsep(&series, "@");
 	const char *why = name_problem(pool) ?: snapshot_name_problem(series);
+	int ret;
 
 	if (why)
 		return fail(EXIT_USAGE, "'%s': %s", a->pos[1], why);
@@ -263,8 +264,10 @@ static int create_for_pool(struct target *t, const struct args *a)
 	    (a->opt[OPT_EVERY] && parse_every(a->opt[OPT_EVERY], &s.purpose.every)))
 		return EXIT_USAGE;
 	target_set_name(t, pool);
-	return target_open_pool(t) ?: pool_check_member(t->pool) ?:
-	       pool_sweep(t->pool, a->opt[OPT_EXCEPT], take_if_due, &s);
+	ret = target_open_pool(t) ?: pool_check_member(t->pool);
+	if (!ret && !s.dry_run)
+		ret = pool_sweep_expects(t->pool, a->opt[OPT_EXCEPT], BY_SNAPSHOT, s.purpose.every);
+	return ret ?: pool_sweep(t->pool, a->opt[OPT_EXCEPT], take_if_due, &s);
 }
 
 /* ---- the verb ---- */

@@ -10,6 +10,7 @@
 #include "../../../userspace/module/volume.h"
 #include "../../../userspace/pool/plan/choose.h"
 #include "../../../userspace/pool/plan/orders.h"
+#include "../../../userspace/pool/plan/revise.h"
 #include "../../../userspace/pool/status/report.h"
 #include "unit.h"
 
@@ -491,8 +492,46 @@ static void test_own_work(void)
 	     "!by itself");
 }
 
+static void test_repairs(void)
+{
+	begin(3);
+	machine(2)->profile.repaired = POOL_WARN_REPAIRS - 1;
+	says("a machine has repaired a few blocks", "tank OK: ", "up, 19 blocks repaired", "!failing");
+	machine(2)->profile.repaired++;
+	says("it has repaired many", "tank OK: ", "n2 has had to repair 20 blocks", "--drain n2");
+}
+
+/* n1 leads db, and has compared its copies on @day. */
+static u16 compared_after(u16 day, bool equal)
+{
+	static struct memory memory;
+	struct sight *s = r->pool.sight;
+
+	s->today = 1000;
+	s->knows_copies = true;
+	s->nr_copies = 1;
+	s->copy[0] = (struct sight_copy){
+		.state = COPY_UP, .leads = true, .verified = equal, .verified_day = day,
+	};
+	memcpy(s->copy[0].uuid, db->uuid, sizeof(db->uuid));
+	catalog_revise(r->pool.catalog, s, &memory);
+	return db->compared;
+}
+
+static void test_compared(void)
+{
+	begin(3);
+	check(!compared_after(990, false), "pool: a comparison that was not whole does not count");
+	check(compared_after(990, true) == 990, "pool: the leader notes the day of a comparison");
+	check(compared_after(980, true) == 990, "pool: an older one of a new leader does not count");
+	db->compared = 2000;
+	check(compared_after(999, true) == 999, "pool: a day from a wrong clock does not stay");
+}
+
 void test_report(void)
 {
+	test_repairs();
+	test_compared();
 	test_own_work();
 	test_well();
 	test_away();

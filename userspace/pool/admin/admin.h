@@ -18,6 +18,7 @@
 #include "../plan/choose.h"
 #include "../plan/orders.h"
 #include "../plan/snapshot.h"
+#include "../status/protection.h"
 
 #define POOL_PATIENCE_MS 120000	/* without any progress; LVM gets as long for a command */
 #define STAMP_LEN	16	/* "-20261231-235959", which follows the name of a series */
@@ -165,6 +166,9 @@ int snapshot_find_source(struct pool *p, const struct pool_snapshot *snap, struc
  */
 typedef int sweep_fn(struct pool *p, const struct pool_volume *v, const void *arg);
 int pool_sweep(struct pool *p, const char *except, sweep_fn *job, const void *arg);
+
+/* Note which volumes a timer with this period is to protect, so that status can miss it. */
+int pool_sweep_expects(struct pool *p, const char *except, enum protection kind, u32 every);
 
 /* backup.c.  Back up each volume into a directory of its name in @o->dir. */
 struct backup_options;

@@ -29,6 +29,22 @@ static bool matches(const char *patterns, const char *name)
 	return false;
 }
 
+static bool is_left_out(const char *except, const char *name)
+{
+	return matches(TRANSIENT, name) || matches(except ?: "", name);
+}
+
+int pool_sweep_expects(struct pool *p, const char *except, enum protection kind, u32 every)
+{
+	int ret = store_read(p);
+
+	catalog_for_each(r, p->catalog, RECORD_VOLUME)
+		if (!ret && r->volume.state == VOLUME_READY)
+			protection_expect(p, &r->volume, kind,
+					  is_left_out(except, r->volume.name) ? 0 : every);
+	return ret;
+}
+
 static int look(struct pool *p, u64 *when)
 {
 	int ret = store_read(p) ?: pool_look_at_volumes(p);
@@ -44,7 +60,7 @@ static void choose(const struct pool *p, const char *except, struct sweep *s)
 
 		if (r->volume.state != VOLUME_READY)
 			continue;
-		if (matches(TRANSIENT, name) || matches(except ?: "", name))
+		if (is_left_out(except, name))
 			printf("%s/%s is left out\n", p->name, name);
 		else
 			strcpy(s->name[s->nr++], name);

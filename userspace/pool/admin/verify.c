@@ -8,6 +8,8 @@
 #include "../local/pool.h"
 #include "admin.h"
 
+#define TIMER_PERIOD	(31 * DAY_SECONDS)	/* of raftblk-verify@.timer, which gives --if-leader */
+
 static bool is_wanted(struct nl_volume *vol, const struct verify_request *q)
 {
 	return !member_is_client(vol) &&
@@ -33,6 +35,9 @@ int verify_pool(struct pool *p, const struct verify_request *q)
 {
 	int ret = pool_look_at_volumes(p);
 
+	/* The copies are compared even if the catalog cannot be read. */
+	if (!ret && q->if_leader && !q->stop && p->root->quorum && !p->is_client)
+		pool_sweep_expects(p, NULL, BY_COMPARISON, TIMER_PERIOD);
 	if (!ret && is_wanted(p->root, q))
 		ret = verify_group(p, q, p->root);
 	list_for_each(vol, p->up)

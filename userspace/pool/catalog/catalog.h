@@ -20,6 +20,8 @@
 #define POOL_ERROR		400
 #define POOL_WARN_PERCENT	70	/* of a thin pool's data or metadata */
 #define POOL_FULL_PERCENT	80	/* a thin pool gets no new copy from here on */
+#define POOL_WARN_REPAIRS	20	/* blocks that one machine has had to repair */
+#define DAY_SECONDS		(24 * 3600)
 
 #define REPLACE_AFTER_DEFAULT	(30 * 60 * 1000ULL)
 #define REPLACE_NEVER		(~0ULL)
@@ -115,6 +117,7 @@ struct lost_blocks {
  * @disk_fails: it cannot read the superblocks of one of its copies
  * @verifying: it compares the copies of a volume, before that gives one up
  * @free_bytes: of its volume group; only a witness reports this
+ * @repaired: the blocks that its copies have rewritten with data from others, since each came up
  *
  * A profile may be missing or old, so zeros mean "not known", and nothing is destroyed on its word.
  */
@@ -128,6 +131,7 @@ struct machine_profile {
 	u8 verifying;
 	struct lost_blocks lost[PROFILE_LOSSES];
 	u64 free_bytes;
+	u64 repaired;
 };
 
 /**
@@ -146,6 +150,11 @@ struct pool_machine {
 	char error[POOL_ERROR];
 	struct machine_profile profile;
 };
+
+static inline bool machine_repairs_much(const struct pool_machine *m)
+{
+	return m->profile.repaired >= POOL_WARN_REPAIRS;
+}
 
 /* What the volume's leader says about a copy. */
 enum seen {
@@ -206,6 +215,7 @@ enum volume_state {
  *	node ids that they have in that snapshot
  * @replaces: the volume whose name it has taken in a rollback, or zeros
  * @claim: how the UUID of the only rollback that may replace it begins, or zeros
+ * @compared: the day on which all its copies were last found equal, counted from 1970; or 0
  */
 struct pool_volume {
 	char name[RAFTBLK_NAME_LEN];
@@ -230,6 +240,7 @@ struct pool_volume {
 	u32 cloner[POOL_MACHINES];
 	u8 replaces[16];
 	u8 claim[8];
+	u16 compared;
 };
 
 /* A snapshot goes through these in their order.  It may be deleted at any point. */

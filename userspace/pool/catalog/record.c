@@ -80,6 +80,14 @@ static void code_count(struct codec *c, u32 *field, u8 limit)
 	*field = min(stored, limit);
 }
 
+static void code_le16(struct codec *c, u16 *field)
+{
+	__le16 stored = cpu_to_le16(*field);
+
+	code_bytes(c, &stored, sizeof(stored));
+	*field = le16_to_cpu(stored);
+}
+
 static void code_le32(struct codec *c, u32 *field)
 {
 	__le32 stored = cpu_to_le32(*field);
@@ -182,6 +190,7 @@ static void code_volume(struct codec *c, struct pool_volume *v)
 	code_bytes(c, v->from, 16);
 	code_bytes(c, v->replaces, 16);
 	code_bytes(c, v->claim, 8);
+	code_le16(c, &v->compared);
 	c->invalid |= !v->copies;
 }
 
@@ -373,6 +382,7 @@ static void code_profile(struct codec *c, struct machine_profile *p)
 		code_le64(c, &lost->first);
 	}
 	code_le64(c, &p->free_bytes);
+	code_le64(c, &p->repaired);
 }
 
 /* Copy @slot to @d.  Return its machine, or NULL if the slot is blank, damaged or left over. */

@@ -2,6 +2,7 @@
 /* Taking the sight: from the module, from LVM, and from the list of attached volumes. */
 #include <errno.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "../../../kernel/uapi/raftblk.h"
@@ -46,6 +47,7 @@ int pool_look_at_root(struct pool *p)
 	p->root = root;
 	s->self = root->node_id;
 	s->now = now_ms();
+	s->today = time(NULL) / DAY_SECONDS;
 	s->upgraded = root->features & RAFTBLK_FEATURE_CATALOG;
 	s->knows_who_left = false;
 	s->nr_machines = 0;
@@ -120,6 +122,7 @@ static void look_at_group(struct sight_copy *copy, struct nl_volume *vol)
 	copy->differs = volume_copies_differ(vol);
 	copy->was_read = vol->verify.has.ended && !vol->verify.running && !vol->verify.status;
 	copy->verified = copy->was_read && !vol->verify.in_part && !copy->differs;
+	copy->verified_day = (time(NULL) - vol->verify.ended / 1000) / DAY_SECONDS;
 	list_for_each(m, vol->members) {
 		if (!(m->flags & RAFTBLK_MEMBER_OLD) != !(m->flags & RAFTBLK_MEMBER_NEW))
 			copy->settled = false;
@@ -231,6 +234,16 @@ static void look_at_copies(struct pool *p)
 			look_at_copy(p, uuid);
 }
 
+static u64 count_repairs(const struct pool *p)
+{
+	u64 blocks = 0;
+
+	list_for_each(vol, p->up)
+		if (pool_has(p, vol) || (vol->is_pool && !strcmp(vol->name, p->name)))
+			blocks += vol->stats.repaired + vol->stats.metadata_mended;
+	return blocks;
+}
+
 static void look_at_devices(struct pool *p)
 {
 	struct sight *s = p->sight;
@@ -260,6 +273,7 @@ int pool_look(struct pool *p)
 	p->sight->nr_copies = 0;
 	if (!p->is_client)
 		look_at_copies(p);
+	p->sight->repaired = count_repairs(p);
 	look_at_devices(p);
 	err = pool_look_at_root(p);
 	p->sight->catalog_is_damaged = false;

@@ -44,6 +44,7 @@ static void note_machine(struct catalog *c, const struct sight *s, const struct 
 	strcpy(own->profile.host, s->host);
 	own->profile.usage = s->usage;
 	own->profile.free_bytes = s->free_bytes;
+	own->profile.repaired = s->repaired;
 	own->profile.snapshot_failed = s->now < m->snapshot_failed_until;
 	note_copies(&own->profile, s, m);
 }
@@ -145,6 +146,9 @@ static void note_members(struct pool_volume *v, const struct sight *s, const str
 	if (s->witness)
 		return;
 	v->size = max(v->size, copy->size);
+	/* A day from a clock that was ahead would hide all later ones. */
+	if (copy->verified && (copy->verified_day > v->compared || v->compared > s->today))
+		v->compared = copy->verified_day;
 	/* LVM's figure for a new copy may be older than its data. */
 	if (copy->used >= v->used + step ||
 	    (copy->used + step <= v->used && !memory_has_filled_lately(m, s, v->uuid)))

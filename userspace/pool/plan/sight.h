@@ -64,6 +64,7 @@ enum copy_state {
  * @verifying: a comparison of the members runs
  * @was_read: the last comparison has come to its end, so it has read this copy
  * @verified: it has also read all other members, and they agree
+ * @verified_day: on which day that was, counted from 1970
  * @differs: the last comparison has found blocks that differ, and has not repaired them
  * @lacks_features: the pool was upgraded, but this volume was not
  */
@@ -86,6 +87,7 @@ struct sight_copy {
 	bool verifying;
 	bool was_read;
 	bool verified;
+	u16 verified_day;
 	bool differs;
 	bool lacks_features;
 	u64 size;
@@ -116,6 +118,7 @@ struct sight_snapshot {
  * struct sight - the view of one machine.  Take it before the catalog is read
  * @self: its node id in the root
  * @now: in ms, by a clock that never goes back
+ * @today: counted from 1970, by this machine's clock
  * @upgraded: the root has RAFTBLK_FEATURE_CATALOG, so no machine runs release 0.3
  * @sector_size: of this machine's disks, or 0
  * @host: its host name
@@ -128,11 +131,13 @@ struct sight_snapshot {
  *	Never on a client
  * @witness: LVM has said that this machine is a witness.  Its copies are only logs
  * @free_bytes: of a witness's volume group
+ * @repaired: as in struct machine_profile
  * @space_at: when LVM has reported @space
  */
 struct sight {
 	u32 self;
 	u64 now;
+	u16 today;
 	bool upgraded;
 	u32 sector_size;
 	char host[POOL_HOST];
@@ -148,6 +153,7 @@ struct sight {
 	bool knows_copies;
 	bool witness;
 	u64 free_bytes;
+	u64 repaired;
 	enum missing_disk missing_disk;
 	struct thin_space space;
 	u64 space_at;

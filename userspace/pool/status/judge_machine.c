@@ -118,6 +118,18 @@ static void judge_thin_pool(struct judge *j, const struct pool_machine *m)
 	judge_room(j, m);
 }
 
+/* The copies are whole, so the state of the pool stays as it is. */
+static void judge_repairs(struct judge *j, const struct pool_machine *m)
+{
+	struct finding f = FINDING(j->pool, RAFTBLK_CAUSE_NONE, .machine = m->id);
+
+	if (!machine_repairs_much(m))
+		return;
+	state(&f, CONDITION_MANY_REPAIRS, .amount = m->profile.repaired);
+	advise(&f, ADVICE_MEND_DISK);
+	judge_emit(j, &f);
+}
+
 static u32 count_dependents(const struct pool *pool, u32 machine)
 {
 	u32 nr = 0;
@@ -161,6 +173,7 @@ void judge_machine(struct judge *j, const struct sight_machine *m)
 		judge_missing_disk(j, noted);
 	} else {
 		judge_thin_pool(j, noted);
+		judge_repairs(j, noted);
 		if (noted->error[0])
 			emit(j, m->id, RAFTBLK_CAUSE_NONE, CONDITION_ERROR, ADVICE_READ_JOURNAL);
 	}

@@ -67,6 +67,7 @@
 	  "that takes {size} more, and has to stay below {count} %") \
 	X(DISK_FAILS, "the disk below the thin pool of {hosts} gives errors, so it gets no new " \
 	  "copies") \
+	X(MANY_REPAIRS, "{hosts} has had to repair {amount} blocks, so its disk may be failing") \
 	X(THIN_BROKEN, "the thin pool of {hosts} has failed, or is read-only") \
 	X(THIN_MISSING, "{hosts} has no thin pool that is active") \
 	X(THIN_UNKNOWN, "LVM on {hosts} does not answer, or has no thin pool that is active") \

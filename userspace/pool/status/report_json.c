@@ -3,6 +3,7 @@
 #include "../../lib/json.h"
 #include "../../lib/random.h"
 #include "../plan/room.h"
+#include "protection.h"
 #include "report_internal.h"
 
 static void fill_machine(struct json_object *j, const struct report *r,
@@ -22,6 +23,7 @@ static void fill_machine(struct json_object *j, const struct report *r,
 	j_set_u64(j, "used_percent", noted->space.data);
 	j_set_u64(j, "metadata_percent", noted->space.metadata);
 	j_set_u64(j, "promised", catalog_promised(r->pool.catalog, m->id));
+	j_set_u64(j, "repaired", noted->profile.repaired);
 	j_set_str(j, "error", noted->error);
 }
 
@@ -50,6 +52,19 @@ static bool has_good_majority(const struct report *r, const struct pool_volume *
 	return v->state != VOLUME_DELETED && volume_is_majority(v, good, VOTERS_PLANNED);
 }
 
+static void fill_protection(struct json_object *volume, const struct report *r,
+			    const struct pool_volume *v)
+{
+	for (enum protection kind = 0; kind < PROTECTIONS; kind++) {
+		struct stamp_verdict last = protection_judge(&r->pool, v, kind);
+		struct json_object *j = json_object_new_object();
+
+		json_object_object_add(volume, FORMAT("last_%s", protection_names[kind]), j);
+		j_set_u64(j, "time", last.time);
+		j_set_bool(j, "overdue", last.is_overdue);
+	}
+}
+
 static void fill_volume(struct json_object *j, const struct report *r, const struct pool_volume *v)
 {
 	struct finding f = judge_volume(&r->pool, v);
@@ -66,6 +81,7 @@ static void fill_volume(struct json_object *j, const struct report *r, const str
 	j_set_u64(j, "good_copies", f.good);
 	j_set_u64(j, "alone_since", f.alone_since);
 	j_set_bool(j, "has_majority", has_good_majority(r, v));
+	fill_protection(j, r, v);
 	fill_places(j, r, v);
 	attached = j_array(j, "attached");
 	for (u32 i = 0; i < v->nr_users; i++)

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Reports in the text format of Prometheus: all samples of a metric follow its description. */
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "../../view/metrics.h"
+#include "protection.h"
 #include "report_internal.h"
 
 /* Those of the pool, of each machine, and of each volume */
 enum metric {
 	POOL_STATE, TENDED, READABLE, DAMAGED,
-	UP, DRAINED, COPIES, PROMISED, BROKEN, THIN_SIZE, DATA, METADATA,
-	VOLUME_STATE, SIZE, USED, WANTED_COPIES, GOOD_COPIES, ATTACHED, ALONE,
+	UP, DRAINED, COPIES, PROMISED, BROKEN, REPAIRED, THIN_SIZE, DATA, METADATA,
+	VOLUME_STATE, SIZE, USED, WANTED_COPIES, GOOD_COPIES, ATTACHED, ALONE, PROTECTED, OVERDUE,
 };
 
 /* @name: without "raftblk_" */
@@ -27,6 +29,8 @@ static const struct {
 	[COPIES] = { "pool_machine_copies", "Copies that the machine has, or is to get" },
 	[PROMISED] = { "pool_machine_promised_bytes", "What its copies take when they are full" },
 	[BROKEN] = { "pool_machine_broken", "1 if its thin pool has failed, or is missing" },
+	[REPAIRED] = { "pool_machine_repaired_blocks",
+		       "Blocks that its copies have had to repair, since each came up" },
 	[THIN_SIZE] = { "pool_machine_size_bytes", "Size of its thin pool" },
 	[DATA] = { "pool_machine_used_ratio", "Share of its thin pool that is in use, from 0 to 1" },
 	[METADATA] = { "pool_machine_metadata_used_ratio", "The same for the thin pool's metadata" },
@@ -39,6 +43,10 @@ static const struct {
 	[ATTACHED] = { "pool_volume_attached", "On how many machines and clients it is attached" },
 	[ALONE] = { "pool_volume_alone_since_timestamp_seconds",
 		    "Since when only one machine has the writes; else the metric is absent" },
+	[PROTECTED] = { "pool_volume_protection_timestamp_seconds",
+			"Time of the last snapshot, or day of the last comparison of its copies; or 0" },
+	[OVERDUE] = { "pool_volume_protection_overdue",
+		      "1 if two periods have passed since then; absent without a timer on this machine" },
 };
 
 /* Begin a sample.  Pools of different clusters may have the same name. */
@@ -73,6 +81,7 @@ static void print_machine(const struct report *r, enum metric i, const struct si
 		[COPIES] = catalog_copies(r->pool.catalog, m->id),
 		[PROMISED] = catalog_promised(r->pool.catalog, m->id),
 		[BROKEN] = space->trouble == THIN_BROKEN || space->trouble == THIN_MISSING,
+		[REPAIRED] = noted->profile.repaired,
 		[THIN_SIZE] = space->bytes, [DATA] = space->data / 100.0,
 		[METADATA] = space->metadata / 100.0,
 	};
@@ -109,12 +118,26 @@ static void print_volume(const struct report *r, enum metric i, const struct poo
 	printf("} %.15g\n", values[i]);
 }
 
+/* Backups have metrics of their own, also outside a pool. */
+static void print_protection(const struct report *r, enum metric i, const struct pool_volume *v)
+{
+	for (enum protection kind = 0; kind < PROTECTIONS; kind++) {
+		struct stamp_verdict last = protection_judge(&r->pool, v, kind);
+
+		if (kind == BY_BACKUP || (i == OVERDUE && !last.is_known))
+			continue;
+		begin(i, r);
+		printf(",volume=\"%s\",kind=\"%s\"} %" PRIu64 "\n", metrics_label(v->name),
+		       protection_names[kind], i == OVERDUE ? last.is_overdue : last.time);
+	}
+}
+
 /* A deleted volume has given up its name, and another one may have it. */
 static void print_volumes(const struct report *r, enum metric i)
 {
 	catalog_for_each(record, r->pool.catalog, RECORD_VOLUME)
 		if (record->volume.state != VOLUME_DELETED)
-			print_volume(r, i, &record->volume);
+			(i < PROTECTED ? print_volume : print_protection)(r, i, &record->volume);
 }
 
 void report_metrics(struct report *const *reports, size_t nr)

@@ -1,73 +1,70 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The table of last snapshots and backups.  It is no part of the verdict, which is about copies. */
+/* The table of protection.  It is no part of the verdict, which is about copies. */
 #include <stdlib.h>
 #include <time.h>
 
-#include "../../backup/stamp.h"
-#include "../../lib/clock.h"
-#include "../../lib/random.h"
 #include "../../view/table.h"
 #include "../plan/snapshot.h"
+#include "protection.h"
 #include "report_internal.h"
 
-enum { VOLUME, SNAPSHOT, BACKUP };
+/* The first column has the volume. */
+#define COLUMN(kind)	(1 + (kind))
 
-/* In seconds since 1970, or 0.  Set @in_series if the volume has a series. */
-static u64 last_snapshot(const struct catalog *c, const char *volume, bool *in_series)
+static void add_age(struct table *t, enum protection kind, const struct stamp_verdict *last)
 {
-	const struct pool_snapshot *last = NULL;
+	u64 now = time(NULL), seconds = now - min(last->time, now);
 
-	catalog_for_each(r, c, RECORD_SNAPSHOT) {
-		const struct pool_snapshot *snap = &r->snapshot;
+	if (kind == BY_BACKUP && !(last->is_expected ? last->is_known : last->time))
+		table_add(t, COLUMN(kind), "not known here");
+	else if (!last->time)
+		table_add(t, COLUMN(kind), kind == BY_COMPARISON ? "never" : "none");
+	else if (kind != BY_COMPARISON)
+		table_add(t, COLUMN(kind), "%s ago", time_of(seconds * 1000));
+	else if (seconds < 2 * DAY_SECONDS)
+		table_add(t, COLUMN(kind), seconds < DAY_SECONDS ? "today" : "yesterday");
+	else
+		table_add(t, COLUMN(kind), "%u days ago", (u32)(seconds / DAY_SECONDS));
+	if (last->trouble)
+		table_add(t, COLUMN(kind), "; %s", last->trouble);
+}
 
-		if (snap->state != SNAPSHOT_GOOD || strcmp(snap->volume, volume) ||
-		    !snapshot_count(snap, TAKE_HAS))
-			continue;
-		*in_series |= snap->series;
-		if (!last || snap->serial > last->serial)
-			last = snap;
+/* Return whether a timer of this machine looks after @v. */
+static bool add_row(struct table *t, const struct pool *p, const struct pool_volume *v)
+{
+	struct stamp_verdict last[PROTECTIONS];
+	bool has_timer = false, has_trouble = false;
+
+	for (enum protection kind = 0; kind < PROTECTIONS; kind++) {
+		last[kind] = protection_judge(p, v, kind);
+		has_timer |= last[kind].is_expected;
+		has_trouble |= !!last[kind].trouble;
 	}
-	return last ? last->time / 1000000000 : 0;
+	table_row(t, has_trouble ? "yellow" : NULL);
+	table_add(t, 0, "%s", v->name);
+	for (enum protection kind = 0; kind < PROTECTIONS; kind++)
+		add_age(t, kind, &last[kind]);
+	return has_timer;
 }
 
-static void add_age(struct table *t, int column, u64 then, u64 now)
+static bool has_series(const struct catalog *c)
 {
-	if (then)
-		table_add(t, column, "%s ago", time_of((now - min(then, now)) * 1000));
-	else
-		table_add(t, column, "none");
-}
-
-/* Return whether a timer looks after @v. */
-static bool add_row(struct table *t, const struct pool *p, const struct pool_volume *v, u64 now)
-{
-	struct stamp_verdict backup = stamp_judge(FORMAT("%s/%s", p->name, v->name),
-						  UUID_TEXT(v->uuid), now, boot_ms() / 1000);
-	bool has_copy = pool_copy_up(p, v->uuid), in_series = false;
-	const char *trouble = has_copy ? backup.trouble : NULL;
-
-	table_row(t, trouble ? "yellow" : NULL);
-	table_add(t, VOLUME, "%s", v->name);
-	add_age(t, SNAPSHOT, last_snapshot(p->catalog, v->name, &in_series), now);
-	if (!has_copy || !(backup.is_expected ? backup.is_known : backup.time))
-		table_add(t, BACKUP, "not known here");
-	else
-		add_age(t, BACKUP, backup.time, now);
-	if (trouble)
-		table_add(t, BACKUP, "; %s", trouble);
-	return in_series || backup.is_expected;
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		if (r->snapshot.state == SNAPSHOT_GOOD && r->snapshot.series)
+			return true;
+	return false;
 }
 
 void report_show_protection(const struct pool *p)
 {
 	const struct pool_volume *sorted[CATALOG_RECORDS];
-	struct table t = TABLE("VOLUME", "LAST SNAPSHOT", "LAST BACKUP");
+	struct table t = TABLE("VOLUME", "LAST SNAPSHOT", "LAST BACKUP", "COPIES COMPARED");
 	u32 nr = report_sort_volumes(p->catalog, sorted);
-	bool has_timer = false;
+	bool has_timer = has_series(p->catalog);
 
 	for (u32 i = 0; i < nr; i++)
 		if (sorted[i]->state == VOLUME_READY)
-			has_timer |= add_row(&t, p, sorted[i], time(NULL));
+			has_timer |= add_row(&t, p, sorted[i]);
 	if (has_timer)
 		table_print(&t);
 	else

@@ -30,6 +30,9 @@ static void machine_row(struct table *t, const struct report *r, const struct si
 		table_add(t, MACHINE_STATE, ", witness");
 	if (noted && noted->drained)
 		table_add(t, MACHINE_STATE, ", drained");
+	if (noted && noted->profile.repaired)
+		table_add(t, MACHINE_STATE, ", %" PRIu64 " block%s repaired", noted->profile.repaired,
+			  noted->profile.repaired == 1 ? "" : "s");
 	table_add(t, COPIES, "%u", catalog_copies(r->pool.catalog, m->id));
 	table_add(t, PROMISED, "%s", SIZE_TEXT(catalog_promised(r->pool.catalog, m->id)));
 	if (!noted || !noted->space.bytes) {
