@@ -11,8 +11,8 @@
  *
  * MODEL is a plain file that gets the same writes.  Notes and stamps are in the folder of DEV.
  * GENERATION in the environment is the member's data generation; 1 by default.  SNAPSHOT and TIME
- * are for the label; FORCE, EVERY, KEEP and DRY_RUN stand for the options.  PEAK prints the peak
- * of its memory.
+ * are for the label; FORCE, EVERY, KEEP and DRY_RUN stand for the options.  BEFORE is the UUID
+ * before a rollback.  PEAK prints the peak of its memory.
  */
 #include <fcntl.h>
 #include <libgen.h>
@@ -20,6 +20,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "../../userspace/backup/lineage.h"
 #include "../../userspace/backup/patrol.h"
 #include "../../userspace/backup/prune.h"
 #include "../../userspace/backup/stamp.h"
@@ -110,7 +111,9 @@ static u64 setting(const char *name, u64 otherwise)
 
 static int backup(const char *path, const char *dir, bool full)
 {
-	struct backup_options o = { .dir = dir, .full = full, .every = setting("EVERY", 0) };
+	struct backup_options o = {
+		.dir = dir, .before = getenv("BEFORE"), .full = full, .every = setting("EVERY", 0),
+	};
 	struct sink out = { .fd = STDOUT_FILENO, .name = "the standard output" };
 	static struct frozen from;
 	const struct image_request req = {
@@ -136,6 +139,8 @@ static int backup(const char *path, const char *dir, bool full)
 		stamp_duty(req.name, UUID_TEXT(from.find.super.uuid), req.time);
 	}
 	ret = chain_open(&chain, &o, req.name, stamp_folder);
+	if (!ret && o.before)
+		lineage_note(dir, UUID_TEXT(from.find.super.uuid), o.before);
 	if (!ret && o.every)
 		ret = patrol_run(&chain, req.name, req.time);
 	if (!ret && chain_is_due(&chain, UUID_TEXT(from.find.super.uuid), o.every, req.time)) {

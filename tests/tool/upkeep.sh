@@ -111,6 +111,28 @@ reset && fresh
 KEEP=daily=1 check "a new volume of that name" days 64 66
 same "displaces no backup of the old one" "$(numbers)" "$(echo {1..67})"
 
+uuid_of() { "$RAFTBLK" dump "$1" --json | python3 -c 'import json, sys
+print(json.load(sys.stdin)["super"]["uuid"])'; }
+roll_back() { BEFORE=$(uuid_of dev) && export BEFORE && fresh; }
+reset && roll_back
+DRY_RUN=1 KEEP=daily=2 check "--dry-run after a rollback" timer 64
+sed 's/would be //' out > foretold
+KEEP=daily=2 check "the backup" day 64
+same "deletes what was foretold" "$(grep deleted err)" "$(cat foretold)"
+same "the days before the rollback count like others" "$(numbers)" "$(echo {61..65})"
+roll_back && KEEP=daily=9 day 65 &> /dev/null && roll_back
+KEEP=1 check "two more rollbacks, and --keep by number" day 66
+same "all chains before them go" "$(numbers)" 67
+reset && roll_back && KEEP=daily=90 day 64 &> /dev/null && unset BEFORE && fresh
+KEEP=1 check "a new volume, after one that was rolled back" day 65
+same "displaces none of them" "$(numbers)" "$(echo {1..66})"
+reset && roll_back && KEEP=daily=90 day 64 &> /dev/null && unset BEFORE && cp good.dev dev
+KEEP=1 check "a backup with the data from before the rollback" timer 65
+check "displaces no later one" test -e dir/0065.qcow2
+reset && roll_back && KEEP=daily=90 day 64 &> /dev/null && unset BEFORE && truncate -s 20 dir/.before-*
+KEEP=1 check "the note of the rollback is cut short" day 65
+same "so the earlier chains stay" "$(numbers)" "$(echo {1..66})"
+
 reset && day 64 &> /dev/null && before=$(numbers)
 for wrong in 90 9000 -9000; do
 	check "the clock says day $wrong" timer $wrong
@@ -183,6 +205,7 @@ year()
 	for ((i = 0; i < 400; i++)); do
 		case $i in
 		100) MACHINES=(n1 n3) ;;
+		150) BEFORE=$(uuid_of n1/dev) && export BEFORE && fresh && cp dev n1 && cp dev n3 ;;
 		200) rot 0190.qcow2 ;;
 		250) ! machines_day $i unshare --user --map-root-user --mount sh cramped || return ;;
 		esac
@@ -215,7 +238,7 @@ for b in json.load(open("list")): print(b["file"], b["time"])')
 }
 begin && MACHINES=(n1 n2 n3) KEEP=daily=7,weekly=4,monthly=12
 for m in "${MACHINES[@]}"; do mkdir "$m" && cp dev "$m"; done
-check "400 days: a machine dies, a file rots, and the target fills" year
+check "400 days: a machine dies, the volume is rolled back, a file rots, and the target fills" year
 check "the rot was reported within a week" test "${REPORTED:-0}" -ge 200 -a "${REPORTED:-0}" -lt 207
 check "all that is kept is sound" "$RAFTBLK" backups dir --check --json
 mv out list

@@ -9,11 +9,13 @@
  * struct backup_options - see 'raftblk help backup'
  * @dir: NULL for the standard output
  * @parent: for a whole pool, the directory that @dir is in; else NULL
+ * @before: for a whole pool, the UUID that the volume had before its last rollback; or NULL
  * @every: in seconds; 0 without that option
  */
 struct backup_options {
 	const char *dir;
 	const char *parent;
+	const char *before;
 	bool full;
 	bool force;
 	bool dry_run;

@@ -8,13 +8,17 @@
 #include "../lib/file.h"
 #include "../lib/random.h"
 #include "../lib/text.h"
+#include "../module/volume.h"
 #include "check.h"
+#include "lineage.h"
 #include "prune.h"
 
 #define MONTH	(31 * 24 * 3600)
 
 /**
  * struct pruning - one pass through a directory
+ * @before: see struct backup_options; only a dry run needs it
+ * @rollbacks: see lineage_find()
  * @named: by age, for each of @inv->backup: the retention names it
  * @first, @last: the files of the old chain that is being judged
  * @deleted: how many files have gone, or would
@@ -24,6 +28,8 @@ struct pruning {
 	struct backup *newest;
 	const struct retention *keep;
 	bool dry_run;
+	const char *before;
+	u32 *rollbacks;
 	bool *named;
 	struct backup *first, *last;
 	u32 deleted;
@@ -39,9 +45,23 @@ static struct backup *last_of_chain(const struct pruning *p)
 	return b;
 }
 
+static u32 rollbacks_since(const struct pruning *p, const struct backup *b)
+{
+	return p->rollbacks[b - p->inv->backup];
+}
+
 static bool is_own(const struct pruning *p, const struct backup *b)
 {
-	return backup_same_volume(b, p->newest);
+	return rollbacks_since(p, b) != UNRELATED;
+}
+
+/* A later file may have older data, as from a snapshot. */
+static bool has_older_data(const struct pruning *p, const struct backup *b,
+			   const struct backup *than)
+{
+	if (rollbacks_since(p, b) != rollbacks_since(p, than))
+		return rollbacks_since(p, b) > rollbacks_since(p, than);
+	return b->label.moment.end.index < than->label.moment.end.index;
 }
 
 static bool is_good(const struct pruning *p, const struct backup *b)
@@ -63,13 +83,13 @@ static int check_substitute(const struct pruning *p, struct backup *b)
 
 /* ---- by number ---- */
 
-/* Does @b count against the old chain?  It may have older data, as from a snapshot. */
+/* Does @b count against the old chain? */
 static bool supersedes(const struct pruning *p, const struct backup *b)
 {
 	if (!is_good(p, b))
 		return false;
 	for (const struct backup *old = p->first; old <= p->last; old++)
-		if (is_own(p, old) && b->label.moment.end.index < old->label.moment.end.index)
+		if (is_own(p, old) && has_older_data(p, b, old))
 			return false;
 	return true;
 }
@@ -116,8 +136,7 @@ static bool *find_named(const struct pruning *p)
 	nr = 0;
 	for (const struct backup *b = p->inv->backup; b <= p->newest; b++)
 		if (is_own(p, b))
-			named[b - p->inv->backup] = own[nr++].kept ||
-				b->label.moment.end.index > p->newest->label.moment.end.index;
+			named[b - p->inv->backup] = own[nr++].kept || has_older_data(p, p->newest, b);
 	return named;
 }
 
@@ -221,10 +240,13 @@ static int prune_chain(struct pruning *p, const struct backup *from)
 
 static int prune(struct pruning *p)
 {
-	bool *named __free = retention_is_by_age(p->keep) ? find_named(p) : NULL;
+	u32 *rollbacks __free = lineage_find(p->inv, UUID_TEXT(p->newest->label.moment.uuid),
+					     p->before);
+	bool *named __free = NULL;
 	int ret = EXIT_OK;
 
-	p->named = named;
+	p->rollbacks = rollbacks;
+	p->named = named = retention_is_by_age(p->keep) ? find_named(p) : NULL;
 	for (p->first = p->inv->backup; !ret && p->first < p->newest; p->first = p->last + 1) {
 		const struct backup *from;
 
@@ -272,9 +294,7 @@ static struct backup *imagine_next(struct inventory *inv, bool full, const char 
 
 	*b = (struct backup){ .number = last->number + 1, .has_label = true, .label.time = time };
 	b->label.moment.end.index = ~0ULL;
-	for (const struct backup *old = inv->backup; old < b; old++)
-		if (old->has_label && !strcmp(UUID_TEXT(old->label.moment.uuid), uuid))
-			memcpy(b->label.moment.uuid, old->label.moment.uuid, 16);
+	member_parse_hex(uuid, b->label.moment.uuid, sizeof(b->label.moment.uuid));
 	if (!full && backup_same_volume(b, last) && !backup_obstacle(last))
 		b->label.depth = (last->label.depth + 1) % CHAIN_FILES;
 	return b;
@@ -283,7 +303,7 @@ static struct backup *imagine_next(struct inventory *inv, bool full, const char 
 int prune_preview(const struct backup_options *o, const char *uuid, u64 time)
 {
 	struct inventory inv __inventory_close = { };
-	struct pruning p = { .inv = &inv, .keep = &o->keep, .dry_run = true };
+	struct pruning p = { .inv = &inv, .keep = &o->keep, .dry_run = true, .before = o->before };
 	bool is_new = o->parent && !access(o->parent, F_OK) && access(o->dir, F_OK);
 	int ret = is_new ? EXIT_OK : inventory_open(&inv, o->dir);
 

@@ -12,6 +12,7 @@
 #include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/random.h"
+#include "lineage.h"
 #include "patrol.h"
 #include "prune.h"
 #include "stamp.h"
@@ -36,6 +37,8 @@ static int open_chain(const struct worker *w)
 	const struct backup_options *o = w->options;
 	int ret = chain_open(&chain, o, w->source->name, NOTE_FOLDER);
 
+	if (!ret && o->before)
+		lineage_note(o->dir, w->source->uuid, o->before);
 	if (!ret && o->every)
 		ret = patrol_run(&chain, w->source->name, time(NULL));
 	if (ret || chain_is_due(&chain, w->source->uuid, o->every, time(NULL)))

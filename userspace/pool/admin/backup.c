@@ -5,6 +5,7 @@
 #include "../../backup/job.h"
 #include "../../backup/stamp.h"
 #include "../../lib/error.h"
+#include "../../lib/random.h"
 #include "../../lib/text.h"
 #include "admin.h"
 
@@ -28,6 +29,7 @@ static int back_up(struct pool *p, const struct pool_volume *v, const void *arg)
 
 	o.parent = o.dir;
 	o.dir = FORMAT("%s/%s", o.parent, v->name);
+	o.before = volume_is_rollback(v) ? UUID_TEXT(v->replaces) : NULL;
 	/* This comes first, so that the alert fires if no backup ever succeeds. */
 	if (o.every && !o.dry_run)
 		stamp_expect(name, o.every);
