@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A pool's volume with the copies 1 and 2, and the witness 3: resting, waking and going alone. */
 #include "../../kernel/core/raft/raft_internal.h"
+#include "../../kernel/core/replica/apply/apply.h"
 #include "../../kernel/core/replica/internal.h"
 #include "world.h"
 
@@ -91,6 +92,17 @@ REPLICA_TEST(rest_gets_nothing, "a witness that rests stores no write, and is no
 	check(W3->count[RAFTBLK_ACT_LOG_WRITE] == records && W3->rep.log.last < W1->rep.log.first);
 	for_each_world(w)
 		check(verdict_at(w).cause == RAFTBLK_CAUSE_NONE && raftblk_health_find(&w->rep, 3)->rests);
+}
+
+REPLICA_TEST(rest_lets_switch, "a witness that rests does not make the leader write twice")
+{
+	const struct raft_peer *witness = &W1->rep.raft.peer[2];
+
+	start();
+	for (u32 i = 0; i < W_RING_SECTORS && witness->next > W1->rep.log.ckpt_index; i++)
+		write_some(1);
+	check(witness->next >= W1->rep.log.first && witness->next <= W1->rep.log.ckpt_index);
+	check(raftblk_switch_needed(&W1->rep) == ~0ULL);
 }
 
 REPLICA_TEST(rest_shows_dead_disk, "a witness that rests writes its disk now and then")

@@ -70,7 +70,8 @@ bool raftblk_switch_lets_write(struct raftblk_replica *rep, u64 sector, u32 nsec
 /*
  * A peer lags if it has not been sent what the checkpoint covers.  Later entries are not forgotten
  * before the next checkpoint, and a peer that keeps up has them by then.  A peer that is away lags
- * until the ring no longer reaches back to what it needs.
+ * until the ring no longer reaches back to what it needs.  A pool's witness needs none of these
+ * entries, because it gets a boundary in their place.
  */
 u64 raftblk_switch_needed(const struct raftblk_replica *rep)
 {
@@ -79,7 +80,8 @@ u64 raftblk_switch_needed(const struct raftblk_replica *rep)
 	u64 needed = ~0ULL;
 
 	for (p = r->peer; r->role == RAFT_LEADER && p < r->peer + r->config.nr; p++)
-		if (p->id != r->id && p->next >= rep->log.first && p->next <= rep->log.ckpt_index)
+		if (p->id != r->id && !raft_may_rest(r, p - r->peer) &&
+		    p->next >= rep->log.first && p->next <= rep->log.ckpt_index)
 			needed = min(needed, p->next);
 	return needed;
 }
