@@ -308,15 +308,14 @@ static bool has_snapshots(const struct catalog *c, const struct pool_volume *v)
 int order_prepare_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr)
 {
 	const struct pool_volume *v = catalog_volume(c, uuid);
+	int err;
 
 	if (!v || !has_snapshots(c, v))
 		return 0;
-	if (snapshots_keep_volume(c, v))
-		return -ENOTEMPTY;
-	if (has_other_user(v, fenced, nr))
-		return -EBUSY;
-	order_snapshots_delete_scheduled(c, v->name);
-	return 0;
+	err = snapshots_keep_volume(c, v) ? -ENOTEMPTY : has_other_user(v, fenced, nr) ? -EBUSY : 0;
+	if (!err)
+		order_snapshots_delete_scheduled(c, v->name);
+	return err;
 }
 
 int order_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr)
