@@ -319,6 +319,26 @@ static void test_profiles(void)
 	      !second[PROFILE_BYTES - 1], "a machine of 0.3 inherits no profile with a record");
 }
 
+static void test_comparisons(void)
+{
+	struct pool_volume *v = &c.record[1].volume;
+
+	begin(2, true);
+	v->compared = 20000;
+	check(blocks_are_changed(&b) && !replicate(blocks_write) && !damaged_on(&good) &&
+	      v->compared == 20000 && !c.record[0].volume.compared,
+	      "the day of a volume's comparison is stored");
+	check(!memcmp(older, good.bytes, MANIFEST_AT), "where no earlier release looks");
+	bad.bytes[PROFILES_AT + offsetof(struct profile_table, compared[1])] ^= 1;
+	check(!damaged_on(&bad) && !v->compared, "a damaged day is unknown");
+	begin(2, false);
+	v->compared = 20000;
+	replicate(blocks_write);
+	v->uuid[15]++;
+	store_as_before(1);
+	check(!damaged_on(&good) && !v->compared, "the next volume in that record inherits none");
+}
+
 /* @crc: what release 0.3 stores for this record */
 static void is_stored_as(const struct record *r, u32 crc, const char *what)
 {
@@ -470,6 +490,7 @@ void test_catalog(void)
 	test_default_copies();
 	test_former_id();
 	test_profiles();
+	test_comparisons();
 	test_stored_bytes();
 	test_witness_place();
 	test_majority();

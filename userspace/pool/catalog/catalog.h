@@ -378,12 +378,16 @@ void record_decode(struct record *r, const u8 *pool, const void *bytes);
 /* Write to @bytes what is to be stored.  Return true if that differs from what was read. */
 bool record_encode(const struct record *r, const u8 *pool, void *bytes);
 
-/* The machines' profiles as they are stored */
+/*
+ * The machines' profiles as they are stored.  @compared has an entry for each record, because a
+ * client of release 0.3 could not attach a volume whose record had that field.
+ */
 struct profile_table {
 	u8 slot[16][PROFILE_BYTES];
+	__le32 compared[CATALOG_RECORDS];
 };
 
-/* Fill in the profile of each machine in @c that has a whole one. */
+/* Fill in the profile of each machine in @c that has a whole one, and each volume's comparison. */
 void profiles_decode(struct catalog *c, const u8 *pool, const struct profile_table *stored);
 
 /* Write to @next what is to be stored.  Return true if that differs from @stored. */

@@ -80,14 +80,6 @@ static void code_count(struct codec *c, u32 *field, u8 limit)
 	*field = min(stored, limit);
 }
 
-static void code_le16(struct codec *c, u16 *field)
-{
-	__le16 stored = cpu_to_le16(*field);
-
-	code_bytes(c, &stored, sizeof(stored));
-	*field = le16_to_cpu(stored);
-}
-
 static void code_le32(struct codec *c, u32 *field)
 {
 	__le32 stored = cpu_to_le32(*field);
@@ -190,7 +182,6 @@ static void code_volume(struct codec *c, struct pool_volume *v)
 	code_bytes(c, v->from, 16);
 	code_bytes(c, v->replaces, 16);
 	code_bytes(c, v->claim, 8);
-	code_le16(c, &v->compared);
 	c->invalid |= !v->copies;
 }
 
@@ -412,8 +403,23 @@ static void profile_store(const struct pool_machine *m, const u8 *pool, u8 *slot
 	memcpy(slot, &d, sizeof(d));
 }
 
+/* The day is in the low half.  The high half checks it, and ties it to the volume. */
+static __le32 comparison_encode(const struct pool_volume *v, u16 day)
+{
+	u8 bytes[sizeof(v->uuid) + 2] = { day, day >> 8 };
+
+	memcpy(bytes + 2, v->uuid, sizeof(v->uuid));
+	return cpu_to_le32(raftblk_crc(bytes, sizeof(bytes)) << 16 | day);
+}
+
 void profiles_decode(struct catalog *c, const u8 *pool, const struct profile_table *stored)
 {
+	catalog_for_each(r, c, RECORD_VOLUME) {
+		__le32 entry = stored->compared[r - c->record];
+		u16 day = le32_to_cpu(entry);
+
+		r->volume.compared = entry == comparison_encode(&r->volume, day) ? day : 0;
+	}
 	for (u32 i = 0; i < ARRAY_SIZE(stored->slot); i++) {
 		struct disk_profile d;
 		struct pool_machine *m = profile_load(c, pool, stored->slot[i], &d);
@@ -447,5 +453,9 @@ bool profiles_encode(const struct catalog *c, const u8 *pool, const struct profi
 		owner[slot] = &r->machine;
 		profile_store(&r->machine, pool, next->slot[slot]);
 	}
+	catalog_for_each(r, c, RECORD_VOLUME)
+		if (r->volume.compared)
+			next->compared[r - c->record] =
+				comparison_encode(&r->volume, r->volume.compared);
 	return memcmp(next, stored, sizeof(*next));
 }
