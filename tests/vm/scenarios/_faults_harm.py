@@ -109,8 +109,9 @@ def copy_is_lost_beside_snapshot(r):
     r.admin.up(node)
 
     def has_decided():
-        said = node.raftblk('status', POOL, check=False, timeout=120)
-        return NO_ROOM in ' '.join(said.out.split()) or (copies_begun(node) > begun and not said.rc)
+        """From 80 % on, the pool is DEGRADED for its room even after the new copy is whole."""
+        said = ' '.join(node.raftblk('status', POOL, check=False, timeout=120).out.split())
+        return NO_ROOM in said or (copies_begun(node) > begun and 'no copy is missing' in said)
     r.lab.wait(has_decided, 100, 'a new copy, or the reason why there is none', every=5)
     r.db_goes_on()
     expect('how often the thin pool was full', node.console().count('out-of-data-space'), fills)
