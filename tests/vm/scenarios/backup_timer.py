@@ -209,7 +209,8 @@ def restore_all(site):
         n1.raftblk('delete', f'{POOL}/day{day}', '--yes', timeout=300)
 
 
-def run(lab):
+def form(lab):
+    """A pool whose machines have mounted /backup from n1"""
     n1, *others = lab
     lab.allow('^NFSD: ')
     modprobe(n1, 'nfsd')
@@ -219,6 +220,11 @@ def run(lab):
     _pool.prepare(lab, others)
     for node in others:
         _pool.join(node, n1)
+
+
+def run(lab):
+    n1 = lab.node(1)
+    form(lab)
     _pool.create(n1, 'db', *_pool.SMALL, '--on', 'n2,n3,n4')
     _pool.await_whole(lab, n1, 1)
     site = Site(lab)

@@ -8,12 +8,12 @@ import re
 import time
 
 import _pool
-from _common import each, expect, modprobe, shell_refused
+from _common import each, expect, refused, shell_refused
 from _page import commands, type_in, type_on
 from _pool import POOL
 from _snapshots import listed, snapshot
 from backup import MIB, Volume
-from backup_timer import DAY, SERVER, mount
+from backup_timer import DAY, form
 
 LAB = {'nodes': 3, 'disk': '512M', 'systemd': [1], 'modules': ['dm_snapshot', 'dm_thin_pool'],
        'packages': ['lvm2', 'thin-provisioning-tools', 'nfs-kernel-server'], 'slow': 2}
@@ -71,9 +71,10 @@ def not_mounted(node):
 
 def all_at_once(lab):
     n1 = lab.node(1)
-    for name in listed(n1):
-        if not name.startswith('db@'):
-            snapshot(n1, 'delete', name)
+    snapshot(n1, 'create', 'far@mine')
+    refused(n1, f'delete {POOL}/far --yes', 'has snapshots')
+    expect('the snapshots after a refusal', series(n1), ['db', 'far', 'tmp-1'])
+    snapshot(n1, 'delete', 'far@mine')
     for name in 'far', 'tmp-1':
         n1.raftblk('delete', f'{POOL}/{name}', '--yes', timeout=300)
     _pool.create(n1, 'new')
@@ -112,20 +113,46 @@ def troubles(lab, volume):
     n1.push_program('/usr/bin/qemu-img')
     n1.run(f'qemu-img convert -f qcow2 -O raw /export/{POOL}/db/0003.qcow2 /tmp/raw', timeout=120)
     expect('it restores', n1.run('cat /tmp/raw', timeout=120).raw == volume.data)
+
+
+def overdue(node, kind):
+    """The volumes.  Nothing is overdue in the first two hours after a boot."""
+    metrics = node.run('unshare --time --boottime 9000 raftblk metrics').out
+    return re.findall(rf'_protection_overdue{{.*volume="(\w+)",kind="{kind}"}} 1', metrics)
+
+
+def timers_stop(lab):
+    n1, n2, _ = lab
+    lab.say('no snapshot was taken for a week')
+    expect('overdue snapshots', sorted(overdue(n1, 'snapshot')), ['db', 'new'])
+    n1.detach("exec unshare --time --boottime 9000 raftblk monitor "
+              "--run 'echo $RAFTBLK_WHY >>/tmp/mail' >/dev/null 2>&1")
+    lab.wait(lambda: re.search('Snapshots of .*tank/db: overdue',
+                               n1.run('cat /tmp/mail', check=False).out), 120, 'the mail', every=2)
     type_on(n2, SNAPSHOT)
     expect('the snapshots', series(n1), ['db', 'db', 'db', 'new', 'new'])
+    expect('overdue snapshots', overdue(n1, 'snapshot'), [])
+
+    lab.say('no comparison has had all copies for two months, and a volume is left out')
+    type_on(n1, f'raftblk verify {POOL} --repair --if-leader', check=False)
+    expect('overdue comparisons', overdue(n1, 'comparison'), [])
+    set_clocks([n1, n2], 70)
+    expect('overdue comparisons', sorted(overdue(n1, 'comparison')), ['db', 'new'])
+    type_on(n1, f'{SNAPSHOT} --except db')
+    expect('overdue snapshots', overdue(n1, 'snapshot'), [])
+
+
+def rollback(lab):
+    n1 = lab.node(1)
+    lab.say('the backups from before a rollback count like others')
+    snapshot(n1, 'rollback', [name for name in listed(n1) if name.startswith('new@')][-1], '--force')
+    type_on(n1, f'raftblk backup {POOL} {DIR} --every 1d --keep 1 --except db')
+    expect('the backups', {name: backups(n1)[name] for name in ('far', 'new')}, {'far': 1, 'new': 1})
 
 
 def run(lab):
-    n1, *others = lab
-    lab.allow('^NFSD: ')
-    modprobe(n1, 'nfsd')
-    n1.run(SERVER, timeout=120)
-    each(lab, mount)
-    _pool.form_with_systemd(lab, n1)
-    _pool.prepare(lab, others)
-    for node in others:
-        _pool.join(node, n1)
+    n1, n2, _ = lab
+    form(lab)
     _pool.create(n1, 'db')
     _pool.create(n1, 'far', *_pool.SMALL, '--copies', '1', '--on', 'n2')
     _pool.create(n1, 'tmp-1', *_pool.SMALL, '--copies', '1', '--on', 'n1')
@@ -134,7 +161,9 @@ def run(lab):
     volume.write(0, MIB)
     set_clocks(lab, 0)
     page(lab)
-    not_mounted(others[0])
+    not_mounted(n2)
     all_at_once(lab)
     troubles(lab, volume)
+    timers_stop(lab)
+    rollback(lab)
     each(list(lab)[:2], lambda node: node.run('umount /backup'))
