@@ -72,7 +72,7 @@ int thin_guard_start(const char *path)
 	case THIN_FAILED:
 		mark_suspect(path);
 		return fail(REFUSED(DAMAGED), "%s: its thin pool has failed, or is read-only; repair that as "
-			    DOCUMENTS "/pool.md says", path);
+			    DOCUMENTS "/recovery-thin.md says", path);
 	case THIN_NOT_ZEROING:
 		return fail(REFUSED(DAMAGED), "%s: its thin pool no longer zeroes new blocks, so the volume "
 			    "could show the data of another one; run 'lvchange --zero y' on the thin pool",

@@ -156,7 +156,7 @@ class Admin:
         self.r.needs_image = node
 
     def _repair_thin_pool(self, node, _):
-        """pool.md.  Status goes on saying it until tend has reported."""
+        """recovery-thin.md.  Status goes on saying it until tend has reported."""
         if node in self._repaired:
             return False
         self._repaired.add(node)
@@ -164,14 +164,15 @@ class Admin:
         self._unmount()
         self.r.stops(node)
         has_failed = False
-        for _, command in commands('A thin pool that has failed', _pool.PAGE):
+        for _, command in commands('A thin pool that has failed', _pool.THIN_PAGE):
             if command.startswith('raftblk up'):
                 self.up(node)
             elif '--poolmetadatasize' in command:       # only for metadata that is full
                 continue
             elif '--repair' in command:
                 has_failed = bool(self.type(node, command, check=False).rc)
-                for _, mark in commands('If the repair fails', _pool.PAGE) if has_failed else ():
+                marks = commands('If the repair fails', _pool.THIN_PAGE) if has_failed else ()
+                for _, mark in marks:
                     self.type(node, mark)
             elif self.type(node, command, check=not has_failed).rc:
                 self.type(node, f'lvm lvremove --yes {GROUP}/{POOL}-thin')
@@ -183,10 +184,10 @@ class Admin:
         return True
 
     def _enlarge(self, node, _):
-        """pool.md.  Then the fault ends."""
+        """recovery-thin.md.  Then the fault ends."""
         if not self.r.after_advice:
             return False
-        for _, command in commands('A full thin pool', _pool.PAGE):
+        for _, command in commands('A full thin pool', _pool.THIN_PAGE):
             self.type(node, command)
         self.r.after_advice()
         self.r.after_advice = None
@@ -202,7 +203,7 @@ class Admin:
         return one, self.lab.node(one.home)
 
     def _rescue_one(self, *_):
-        """pool.md and recovery-pool.md.  The volume may have holes, so he restores its backup."""
+        """recovery-thin.md, recovery-pool.md.  The volume may have holes, so he restores it."""
         if self._has_restored or self.r.has_lost_one:
             return False
         home = self.site.state.one.home

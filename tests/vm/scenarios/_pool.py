@@ -12,6 +12,7 @@ from _shards import GROUP, logical_volumes
 POOL = 'tank'
 OWN = {f'{POOL}-root', f'{POOL}-thin'}
 PAGE = 'pool.md'
+THIN_PAGE = 'recovery-thin.md'
 MACHINE_IDS = 2000000       # a device that is a client has this node id, plus its machine's
 SMALL = ('--size', '8M', '--log-size', '4M')
 # What the kernel says when a copy has moved or a machine was removed, and after a verify.
@@ -226,7 +227,7 @@ def stand_in(node, command):
 
 def type_repair(node, lines, **how):
     """Type a repair.  If thin_repair crashes, follow the manual, and return False."""
-    remedy = [command for _, command in commands('If the repair fails', PAGE)]
+    remedy = [command for _, command in commands('If the repair fails', THIN_PAGE)]
     return _thin_faults.type_repair(node, lines, remedy, **how)
 
 
@@ -238,7 +239,7 @@ def repair_thin_pool(node, up_fails=False):
     """
     repaired = type_repair(node, (
         f'! {command}' if up_fails and command == f'raftblk up {POOL}' else command
-        for _, command in commands('A thin pool that has failed', PAGE)))
+        for _, command in commands('A thin pool that has failed', THIN_PAGE)))
     if not node.system:
         start_tend(node)
     return repaired

@@ -113,5 +113,5 @@ def run(lab):
 
 
 def advised_option():
-    (_, command), = commands('A full thin pool', 'pool.md')
+    (_, command), = commands('A full thin pool', 'recovery-thin.md')
     return '--config ' + command.split('--config ')[1]

@@ -100,7 +100,7 @@ def shrinks(lab):
     n1.run('fstrim /mnt')
     applied(lab, n2)
     expect('one fstrim is enough', before - mapped(n2) > SLACK, False)
-    for _, command in commands('A copy that is too large', 'pool.md'):
+    for _, command in commands('A copy that is too large', 'recovery-thin.md'):
         type_on(n1, command)
     applied(lab, n2)
     gives_back('zeros of 0.4', before - mapped(n2), RANGE * BLOCKS_PER_MIB)

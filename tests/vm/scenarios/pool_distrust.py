@@ -124,14 +124,14 @@ def await_good_copies(lab, node, wanted):
 
 
 def thin_pool_is_needed(lab, n1):
-    """pool.md lets a thin pool be removed only if each volume has good copies elsewhere."""
+    """The manual lets a thin pool be removed only if each volume has good copies elsewhere."""
     down(n1)
     await_good_copies(lab, lab.node(2), {'db': 2, 'one': 0})
     _pool.up(n1)
 
 
 def thin_pool_is_removed(lab, n3):
-    """pool.md advises this if the repair fails."""
+    """recovery-thin.md advises this if the repair fails."""
     old_id = n3.status(f'{POOL}/db')['node_id']
     down(n3)
     await_good_copies(lab, lab.node(2), {'db': 2, 'one': 1})

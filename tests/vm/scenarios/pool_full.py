@@ -72,7 +72,7 @@ def fill_data(lab, n1, oracle):
     lab.sleep(20)       # longer than the writer of db has waited
     expect('the mounted writer has ended', bool(waiter.ended()), False)
     _room.type_advice(n1, said.replace('DISK', '/dev/vdb'), 'vgextend')
-    follow(lab, _pool.PAGE, 'A full thin pool')
+    follow(lab, _pool.THIN_PAGE, 'A full thin pool')
     _room.expect_written(n1, 'files', waiter)
     n1.raftblk('delete', f'{POOL}/files', timeout=300)
     _room.await_status(n1, f'^{POOL} OK')
@@ -87,7 +87,7 @@ def fill_metadata(lab, n1, oracle):
     expect('writes that succeed', oracle.write(n1, count=1).wait(600).acks, 0)
     _pool.repair_thin_pool(n1, up_fails=True)
     refused(n1, f'rescue {POOL}/db --yes', 'may have holes')
-    follow(lab, _pool.PAGE, 'Suspect copies')
+    follow(lab, _pool.THIN_PAGE, 'Suspect copies')
     oracle.device = attach(n1, 'db')
     oracle.verify(n1, timeout=300)
     expect('writes that fail', oracle.write(n1, count=100).wait(300).errors, 0)

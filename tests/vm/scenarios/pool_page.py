@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""The commands of pool.md, with smaller sizes.  pool_full has those for a full thin pool."""
+"""The commands of pool.md, with smaller sizes."""
 
 import _pool
 from _common import expect

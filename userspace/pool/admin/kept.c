@@ -60,7 +60,8 @@ int kept_check(struct nl *nl, struct lvm_listing *l, const struct lv *thin, u32 
 		/* It may be an only copy, and become readable before kept_adopt(). */
 		if (!lv->active)
 			return fail(REFUSED(DAMAGED), "nothing was done, because LVM cannot activate %s; see "
-				    "\"A thin pool that has failed\" in " DOCUMENTS "/pool.md", lv->path);
+				    "\"A thin pool that has failed\" in " DOCUMENTS
+				    "/recovery-thin.md", lv->path);
 		if (!is_unchecked(nl, lv, machine))
 			continue;
 		fprintf(stderr, "%s is the only copy of its volume.\n", lv->path);

@@ -177,17 +177,17 @@
 	  "on {hosts}") \
 	X(LIST_THIN, "'lvs {vg}{filter}' on {hosts} shows the logical volumes of others") \
 	X(TRIM, "'fstrim' in the volumes may free space too, see \"A copy that is too large\" " \
-	  "in pool.md") \
+	  "in recovery-thin.md") \
 	X(DELETE_VOLUMES, "delete volumes that nobody needs") \
 	X(INSTALL_THIN_TOOLS, "install the package thin-provisioning-tools on {hosts}") \
-	/* As in pool.md.  On Debian 12, neither the repair nor LVM's check clears needs_check. */ \
+	/* On Debian 12, neither the repair nor LVM's check clears needs_check. */ \
 	X(REPAIR_THIN, "'lvs' and dmesg on {hosts} say why; there, run 'raftblk down {pool} " \
 	  "--force', 'lvchange -an --select \"pool_lv={thin} || lv_name={thin}\" {vg}', " \
-	  "'lvconvert --repair {vg}/{thin}' (if that fails, see pool.md), 'lvchange -ay --config " \
-	  "global/thin_check_options=\\\"--clear-needs-check-flag\\\" {vg}/{thin}' and " \
+	  "'lvconvert --repair {vg}/{thin}' (if that fails, see recovery-thin.md), 'lvchange -ay " \
+	  "--config global/thin_check_options=\\\"--clear-needs-check-flag\\\" {vg}/{thin}' and " \
 	  "'raftblk up {pool}'; or give it up with 'raftblk balance {pool} --drain {hosts}'") \
 	X(ACTIVATE_THIN, "check 'pvs' and 'lvs' on {hosts}, and then run 'raftblk up {pool}' there; " \
-	  "if LVM asks for a repair, follow \"A thin pool that has failed\" in pool.md") \
+	  "if LVM asks for a repair, follow \"A thin pool that has failed\" in recovery-thin.md") \
 	X(ZERO_THIN, "run 'lvchange --zero y {vg}/{thin}' on {hosts}") \
 	X(REWRITE_COPIES, "for each volume with a copy on {hosts} and a good one on a machine " \
 	  "OTHER, run 'raftblk transfer {pool}/NAME OTHER' and 'raftblk verify {pool}/NAME " \
