@@ -58,7 +58,8 @@ def beside_peers(report, system, row, peers):
 
 def speeds(report):
     yield ['', *(cell for system, peers in PEERS.items()
-                 for cell in [NAMES[system], *(f': {name}' for name in peers.values())]), 'limit']
+                 for cell in [NAMES[system], *(f'raftblk / {name}' for name in peers.values())]),
+           'limit']
     for row, about in measured(report, *PEERS).items():
         yield [about['title'],
                *(cell for system, peers in PEERS.items()
@@ -91,7 +92,7 @@ def pool(report):
 
 
 def readme(report):
-    yield ['', *(f'raftblk : {name}' for name in PEERS[POOLED].values())]
+    yield ['', *(f'raftblk / {name}' for name in PEERS[POOLED].values())]
     for row in README:
         if report.median(POOLED, row):
             yield [report.workloads[row]['title'],
