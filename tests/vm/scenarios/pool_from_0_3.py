@@ -66,7 +66,7 @@ def run(lab):
                   f'verify {POOL}/NAME --rewrite n2', f'lvremove {GROUP}/{POOL}-thin_meta0'):
         expect(f'status advises {words!r}', words in advice)
 
-    for who, command in commands('The steps', 'upgrading.md'):
+    for who, command in commands('From 0.3', 'upgrading.md'):
         if any(words in command for words in WAY_OUT):
             type_on(lab.node(int(who[1])), command)
     all_ok(lab, POOL)
