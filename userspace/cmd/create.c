@@ -472,7 +472,8 @@ static const struct opt create_opts[] = {
 	{ OPT_ON, "on", "NODE,...|any",
 	  "in a pool: these machines get a copy; with 'any', this one is not preferred", FOR_POOLED | FOR_CLONE },
 	{ OPT_LOG_SIZE, "log-size", "SIZE",
-	  "size of the log; by default a sixteenth of DEV, 16 to 512 MiB, or what --size leaves", FOR_VOLUMES },
+	  "size of the log; by default 64 MiB in a pool, or a sixteenth of DEV, 16 to 512 MiB, "
+	  "or what --size leaves", FOR_VOLUMES },
 	OPT_DEF_LOG_DEVICE,
 	OPT_DEF_LARGE_WRITES,
 	{ OPT_EXTENT_SIZE, "extent-size", "SIZE",
@@ -509,11 +510,10 @@ const struct verb create_verb = {
 	"Other machines join it once. Then 'raftblk create POOL/NAME --size SIZE' makes a\n"
 	"volume on any of them. That needs no --addr, and also takes --copies, --block-size,\n"
 	"--log-size and --large-writes. With --from instead of --size, the volume is a clone\n"
-	"of a snapshot, and no data is copied on the machines that have that.\n"
+	"of a snapshot, and no data is copied on the machines that have it.\n"
 	"\n"
 	"One copy is on this machine, unless --on is given. The rest go to the machines that\n"
-	"have promised the least. A majority of the copies is enough to begin with: a machine\n"
-	"that is away makes its copy when it is back.\n"
+	"have promised the least.\n"
 	"\n"
 	"With DEV, NAME becomes a plain volume, which can never move into a pool. The command\n"
 	"formats DEV, with this machine as the only member. The volume can be used at once as\n"
@@ -522,10 +522,8 @@ const struct verb create_verb = {
 	"A device that is in use, has data on it or is below 11 MiB is refused, and nothing\n"
 	"on it changes. If the volume cannot come up, what was written is erased again.\n"
 	"\n"
-	"With --adopt, the data on DEV becomes the content of the volume. Only its front moves,\n"
-	"which takes seconds. DEV needs room behind the data; the command says how much. It\n"
-	"finds the size of ext4, XFS, btrfs, LVM and a disk with GPT. All other data needs\n"
-	"--size. If it is interrupted, run it again. 'raftblk release' is the way back.\n"
+	"With --adopt, the data on DEV becomes the content of the volume, in seconds. Read\n"
+	DOCUMENTS "/adopt.md first.\n"
 	"\n"
 	"With --vg, --shards and --size, the volume is split into shards, each on a logical\n"
 	"volume. Machines that join take their share of them, so the volume can grow beyond\n"
