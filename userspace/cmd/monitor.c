@@ -137,8 +137,9 @@ const struct verb monitor_verb = {
 	"before), RAFTBLK_CAUSE, RAFTBLK_WHY, RAFTBLK_NEXT. RAFTBLK_SUBJECT sums it up.\n"
 	"\n"
 	"It also tells once if the newest kernel has no module. It tells once a day of what a\n"
-	"timer is late with, of damaged backups, and of a pool's machine that has had to repair\n"
-	"many blocks. Then the state is unchanged.\n"
+	"timer is late with, of damaged backups, of a pool's machine that has had to repair\n"
+	"many blocks, and of writes that only one of two servers has. Then the state is\n"
+	"unchanged.\n"
 	"\n"
 	"Example: raftblk monitor --run 'echo \"$RAFTBLK_WHY\" |\n"
 	"             mail -s \"$RAFTBLK_SUBJECT\" root'",

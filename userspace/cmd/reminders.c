@@ -23,6 +23,8 @@ static const struct {
 				 "see \"journalctl -u 'raftblk-verify@*'\" on each machine" },
 	[REMIND_DISKS] = { "a disk may be failing", "The disk of ",
 			   "dmesg on that machine names the disk; check it, and replace it if need be" },
+	[REMIND_ALONE] = { "only one machine has the newest writes", "The writes of ",
+			   "start the other server; 'raftblk status' says more" },
 };
 
 static void add(struct reminder *found, u32 which, const struct nl_volume *root, const char *name,
@@ -55,7 +57,11 @@ static void find_in_catalog(struct reminder *found, const struct nl_volume *root
 {
 	catalog_for_each(r, p->catalog, RECORD_VOLUME) {
 		const char *name = FORMAT("%s/%s", p->name, r->volume.name);
+		u64 alone = judge_volume(p, &r->volume).alone_since;
 
+		if (alone)
+			add(found, REMIND_ALONE, root, name,
+			    FORMAT("on one machine only since %s", TIME_TEXT(alone * 1000000000)));
 		add(found, REMIND_SNAPSHOTS, root, name,
 		    protection_judge(p, &r->volume, BY_SNAPSHOT).trouble);
 		add(found, REMIND_COMPARISONS, root, name,

@@ -5,7 +5,7 @@
 
 #include "../view/health.h"
 
-enum { REMIND_SNAPSHOTS, REMIND_BACKUPS, REMIND_COMPARISONS, REMIND_DISKS, REMINDERS };
+enum { REMIND_SNAPSHOTS, REMIND_BACKUPS, REMIND_COMPARISONS, REMIND_DISKS, REMIND_ALONE, REMINDERS };
 
 /* @volume: the first volume or pool that has this trouble, or NULL */
 struct reminder {

@@ -143,6 +143,7 @@ static void judge_volumes(struct judge *j)
 			judge_emit(j, &f);
 		judge_service(j, &f);
 		j->verdict.volumes += v->state != VOLUME_DELETED;
+		j->verdict.alone += !!f.alone_since;
 		if (f.stopped)
 			j->verdict.stopped++;
 		else if (v->state == VOLUME_READY && f.good < v->copies)

@@ -89,12 +89,14 @@ struct finding {
  * struct pool_verdict - the sum of all findings
  * @cause: that of the first finding of the highest grade
  * @stopped, @lacking: of the @volumes, those whose I/O waits, and the others that lack a copy
+ * @alone: the volumes whose newest writes are on one machine only
  */
 struct pool_verdict {
 	enum raftblk_cause cause;
 	u32 volumes;
 	u32 stopped;
 	u32 lacking;
+	u32 alone;
 };
 
 /* What is known of a copy, from its leader, its machine and the root.  Voters come first. */

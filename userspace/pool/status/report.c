@@ -59,7 +59,10 @@ static void add_tally(char *text, const struct report *r, const struct pool_verd
 	if (t->lacking)
 		add(more(text, "; "), "%u of %u %s lack%s a copy", t->lacking, t->volumes, volumes,
 		    t->lacking == 1 ? "s" : "");
-	if (t->stopped || t->lacking || catalog_count(r->pool.catalog, RECORD_DAMAGED))
+	if (t->alone)
+		add(more(text, "; "), "only one machine has the newest writes of %u volume%s", t->alone,
+		    t->alone == 1 ? "" : "s");
+	if (t->stopped || t->lacking || t->alone || catalog_count(r->pool.catalog, RECORD_DAMAGED))
 		return;
 	if (!text[0])
 		add(text, "%u machine%s up", machines, machines == 1 ? " is" : "s are");
