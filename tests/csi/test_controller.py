@@ -257,8 +257,10 @@ class Snapshots(Case):
         with self.machine.changed() as state:
             state['fails'] = ['snapshot', 'delete']
         refused('UNAVAILABLE', 'wrong', self.volume, 'copy', source=volume, copies='4')
+        timers = self.csi.snapshot('auto', volume)['snapshot_id']
         with self.machine.changed() as state:
-            self.assertEqual(len(state['snapshots']), 1)
+            self.assertEqual(len(state['snapshots']), 2)
+            state['snapshots'][timers]['scheduled'] = True
             state['fails'] = ['nothing']
         self.csi('DeleteVolume', volume_id=volume)
         self.assertEqual(glob.glob(f'{self.machine.home}/*.img'), [])
