@@ -17,6 +17,7 @@ from _shards import GROUP
 
 THIN = f'{GROUP}-{POOL}--thin'
 SOLO = f'{POOL}/solo'
+BACK_TO_ONE = f'raftblk set {SOLO} copies=1 --yes'
 AT = 1000           # a block of solo, behind those that fill its log
 NO_ROOM = 'has no room to build this copy again'
 
@@ -76,9 +77,13 @@ def block_is_unreadable(r):
         elif way == 'drain':
             leave(r, home, f'raftblk balance {POOL} --drain {home.name}')
         else:
-            for count in '2', '1 --yes':
-                r.admin.type(home, f'raftblk set {SOLO} copies={count}', check=False)
+            r.admin.type(home, f'raftblk set {SOLO} copies=2', check=False)
+            said = r.admin.type(home, BACK_TO_ONE, check=False)
         home.disks[0].ask('good')
+        # If the loss was known already, the tool has refused, and has advised to wait.
+        if way == 'copies' and 'keeps its copies' in said.err:
+            r.admin.mend()
+            r.admin.type(home, BACK_TO_ONE)
         r.lab.wait(lambda: sum(map(has_solo, {*r.site.nodes, home})) == 1, 100, 'one copy of solo',
                    every=5)
         r.admin.mend()
