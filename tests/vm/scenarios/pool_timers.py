@@ -24,6 +24,7 @@ DIR = f'/backup/{POOL}'
 EXCEPT = "'--except=scratch,tmp-*'"
 BACKUP = f'raftblk backup {POOL} {DIR} --every 1d --keep daily=30,monthly=12 {EXCEPT}'
 SNAPSHOT = f'raftblk snapshot create {POOL}@auto --keep hourly=2'
+HOURS_AFTER_BOOT = 'unshare --fork --time --boottime 9000'
 FIRST = (int(time.time()) // DAY + 1) * DAY
 
 
@@ -117,7 +118,7 @@ def troubles(lab, volume):
 
 def overdue(node, kind):
     """The volumes.  Nothing is overdue in the first two hours after a boot."""
-    metrics = node.run('unshare --time --boottime 9000 raftblk metrics').out
+    metrics = node.run(f'{HOURS_AFTER_BOOT} raftblk metrics').out
     return re.findall(rf'_protection_overdue{{.*volume="(\w+)",kind="{kind}"}} 1', metrics)
 
 
@@ -125,7 +126,7 @@ def timers_stop(lab):
     n1, n2, _ = lab
     lab.say('no snapshot was taken for a week')
     expect('overdue snapshots', sorted(overdue(n1, 'snapshot')), ['db', 'new'])
-    n1.detach("exec unshare --time --boottime 9000 raftblk monitor "
+    n1.detach(f"exec {HOURS_AFTER_BOOT} raftblk monitor "
               "--run 'echo $RAFTBLK_WHY >>/tmp/mail' >/dev/null 2>&1")
     lab.wait(lambda: re.search('Snapshots of .*tank/db: overdue',
                                n1.run('cat /tmp/mail', check=False).out), 120, 'the mail', every=2)
@@ -147,7 +148,8 @@ def rollback(lab):
     lab.say('the backups from before a rollback count like others')
     snapshot(n1, 'rollback', [name for name in listed(n1) if name.startswith('new@')][-1], '--force')
     type_on(n1, f'raftblk backup {POOL} {DIR} --every 1d --keep 1 --except db')
-    expect('the backups', {name: backups(n1)[name] for name in ('far', 'new')}, {'far': 1, 'new': 1})
+    expect('the backups', n1.run(f'cd {DIR} && ls far/*.qcow2 new/*.qcow2').out.split(),
+           ['far/0001.qcow2', 'new/0003.qcow2'])
 
 
 def run(lab):
