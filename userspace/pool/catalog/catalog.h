@@ -117,7 +117,7 @@ struct lost_blocks {
  * @disk_fails: it cannot read the superblocks of one of its copies
  * @verifying: it compares the copies of a volume, before that gives one up
  * @free_bytes: of its volume group; only a witness reports this
- * @repaired: the blocks that its copies have rewritten with data from others, since each came up
+ * @repaired: the blocks that its copies have rewritten with data from others, since tend began
  *
  * A profile may be missing or old, so zeros mean "not known", and nothing is destroyed on its word.
  */

@@ -150,10 +150,18 @@ static bool error_is_over(const struct memory *m, const struct sight *s, const s
 	return s->now >= m->error_at + ERROR_MS;
 }
 
+/* A copy's count ends with the copy, which a bad disk may have cost. */
+static void watch_repairs(struct memory *m, const struct sight *s)
+{
+	m->repaired_before += m->repaired - min(m->repaired, s->repaired);
+	m->repaired = s->repaired;
+}
+
 void memory_watch(struct memory *m, const struct sight *s, const struct catalog *c)
 {
 	const struct pool_snapshot *snap = c ? snapshot_under_way(c) : NULL;
 
+	watch_repairs(m, s);
 	if (snap && snap->moment != m->moment) {
 		m->moment = snap->moment;
 		m->moment_at = s->now;

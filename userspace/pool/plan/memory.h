@@ -53,6 +53,8 @@ struct recall {
  * @error, @error_at: its last failure
  * @error_is_start, @error_copy: that failure was the start of the copy of this volume
  * @error_needs_record: it was another chore for this volume, and ends with the volume's record
+ * @repaired: the count of the last sight
+ * @repaired_before: the repairs of copies that have gone down since
  * @moment, @moment_at: the last attempt at a snapshot, and when this tend first saw it
  */
 struct memory {
@@ -64,6 +66,8 @@ struct memory {
 	bool error_is_start;
 	bool error_needs_record;
 	u8 error_copy[16];
+	u64 repaired;
+	u64 repaired_before;
 	u64 moment;
 	u64 moment_at;
 	struct recall recall[CATALOG_RECORDS];

@@ -44,7 +44,7 @@ static void note_machine(struct catalog *c, const struct sight *s, const struct 
 	strcpy(own->profile.host, s->host);
 	own->profile.usage = s->usage;
 	own->profile.free_bytes = s->free_bytes;
-	own->profile.repaired = s->repaired;
+	own->profile.repaired = m->repaired_before + s->repaired;
 	own->profile.snapshot_failed = s->now < m->snapshot_failed_until;
 	note_copies(&own->profile, s, m);
 }

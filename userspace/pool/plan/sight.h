@@ -131,7 +131,7 @@ struct sight_snapshot {
  *	Never on a client
  * @witness: LVM has said that this machine is a witness.  Its copies are only logs
  * @free_bytes: of a witness's volume group
- * @repaired: as in struct machine_profile
+ * @repaired: the blocks that the copies here have repaired, since each came up
  * @space_at: when LVM has reported @space
  */
 struct sight {

@@ -30,7 +30,7 @@ static const struct {
 	[PROMISED] = { "pool_machine_promised_bytes", "What its copies take when they are full" },
 	[BROKEN] = { "pool_machine_broken", "1 if its thin pool has failed, or is missing" },
 	[REPAIRED] = { "pool_machine_repaired_blocks",
-		       "Blocks that its copies have had to repair, since each came up" },
+		       "Blocks that its copies have had to repair, since the pool came up there" },
 	[THIN_SIZE] = { "pool_machine_size_bytes", "Size of its thin pool" },
 	[DATA] = { "pool_machine_used_ratio", "Share of its thin pool that is in use, from 0 to 1" },
 	[METADATA] = { "pool_machine_metadata_used_ratio", "The same for the thin pool's metadata" },
