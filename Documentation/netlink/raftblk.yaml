@@ -1178,6 +1178,13 @@ attribute-sets:
         value: 104
         type: u64
         doc: Where the first of the lost-blocks begins, in bytes.  Absent if there is none.
+      -
+        name: owner-exports
+        value: 105
+        type: flag
+        doc: >-
+          With a notice: the owner's service exports the volume.  The leader then refuses a write
+          cache and an io-timeout.  Since release 0.5.
   -
     name: client
     doc: A machine that may use the volume without a disk.
@@ -2351,7 +2358,7 @@ operations:
       flags: [admin-perm]
       do:
         request:
-          attributes: [name, minor, io-timeout, quorum-reads, rate-min, rate-max, owner-wait, owner-ready, shard, suspect, standby]
+          attributes: [name, minor, io-timeout, quorum-reads, rate-min, rate-max, owner-wait, owner-ready, shard, suspect, standby, owner-exports]
     -
       name: verify
       value: 6

@@ -19,7 +19,8 @@ static void serve(struct world *w)
 {
 	claim(w);
 	pass(500);
-	check(!raftblk_replica_give_notice(&w->rep, now, &(struct raftblk_notice){ WAIT, true }));
+	check(!raftblk_replica_give_notice(&w->rep, now,
+					   &(struct raftblk_notice){ WAIT, true, false }));
 	world_run(w);
 	pass(500);
 	check(raftblk_ini_lease(&w->rep.ini) > now);

@@ -8,7 +8,7 @@
 static int give(struct world *w, u32 wait_ms, bool ready)
 {
 	int err = raftblk_replica_give_notice(&w->rep, now,
-					      &(struct raftblk_notice){ wait_ms, ready });
+					      &(struct raftblk_notice){ wait_ms, ready, false });
 
 	world_run(w);
 	return err;

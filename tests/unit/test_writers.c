@@ -386,7 +386,8 @@ REPLICA_TEST(fence_and_service, "the machine that has a service cannot be fenced
 {
 	upgraded(3);
 	check(!opens(W1));
-	check(!raftblk_replica_give_notice(&W1->rep, now, &(struct raftblk_notice){ 0, true }));
+	check(!raftblk_replica_give_notice(&W1->rep, now,
+					   &(struct raftblk_notice){ .ready = true }));
 	world_run(W1);
 	check(fence(1, 2) == -EBUSY && !fence(3, 2));
 	closes(W1);

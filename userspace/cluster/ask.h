@@ -18,6 +18,10 @@
 	"the volume is not upgraded; when all machines run this release, run 'raftblk upgrade', and then " \
 	"this command again"
 #define ASK_NEEDS_MEMBER	"this machine is only a client of the volume; run this command on a member"
+#define ASK_EXPORTED \
+	"the volume is exported over NVMe/TCP. With cache=writeback, its host would not learn " \
+	"that a take-over has lost writes. With an io-timeout, it would get an error in place " \
+	"of a take-over"
 
 /**
  * struct join - request of a machine that wants to become a member

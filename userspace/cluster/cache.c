@@ -43,6 +43,8 @@ int cache_set(const struct target *t, bool writeback)
 		return fail(REFUSED(UNSUPPORTED), "%s is shared, and its leader or a client that has it open may run a "
 			    "release before 0.5, which cannot suspend the write cache; first set shared=no",
 			    t->name);
+	if (err == -EBUSY)
+		return nl_fail(t->nl, t->name, err);
 	if (err)
 		return fail(nl_code(t->nl, err), "%s: the cache may not have been set: %s. Run this command again",
 			    t->name, t->nl->error);

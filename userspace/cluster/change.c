@@ -53,6 +53,7 @@ static const struct refusal {
 
 	{ SETTING, ENOENT, "this machine is no longer a member of the volume" },
 	{ SETTING, ETIMEDOUT, "the leader has not confirmed this in time" },
+	{ KIND(TUNE) | KIND(CACHE), EBUSY, ASK_EXPORTED },
 
 	{ KIND(UPGRADE), ETIMEDOUT, "the leader has not confirmed the upgrade in time, but it may still "
 	  "happen; run this command again" },

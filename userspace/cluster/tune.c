@@ -33,6 +33,8 @@ static int tune_group(struct nl *nl, const struct group *group, const struct nl_
 	c.member.rate_min = vol->rate_min;
 	c.member.rate_max = vol->rate_max;
 	ret = ask_change(nl, group, &c);
+	if (ret == -EBUSY)
+		return fail(REFUSED(IN_USE), "%s: %s", name, nl->error);
 	if (ret)
 		return fail(nl_code(nl, ret), "%s: the setting applies on this machine until the volume is "
 			    "taken down, but may not have been stored: %s. To store it, run this command "
@@ -74,12 +76,29 @@ static int set_rates(struct nl *nl, const char *volume, u32 shard, struct nl_set
 	return tune_group(nl, SHARD_GROUP(volume, shard), &s);
 }
 
+bool tune_was_refused(int ret)
+{
+	return ret && fail_cause(ret) == RAFTBLK_REFUSAL_IN_USE;
+}
+
+/* Return to the settings that this machine had before the command. */
+static void tune_back(const struct target *t)
+{
+	nl_set(t->nl, &t->group, &(struct nl_settings){
+		.has_io_timeout = true, .io_timeout_ms = t->vol->io_timeout,
+		.has_read_mode = true, .quorum_reads = t->vol->quorum_reads,
+		.has_rate_min = true, .rate_min = t->vol->rate_min,
+		.has_rate_max = true, .rate_max = t->vol->rate_max });
+}
+
 /* Shards need no timeout of their own, because all requests obey that of the root. */
 int tune_volume(const struct target *t, const struct nl_settings *s)
 {
 	const char *name = t->vol->name;
 	int ret = tune_group(t->nl, &t->group, s);
 
+	if (tune_was_refused(ret))
+		tune_back(t);
 	for (u32 shard = 1; shard <= t->vol->shards && !ret; shard++) {
 		if (s->has_rate_min || s->has_rate_max)
 			ret = set_rates(t->nl, name, shard, *s);

@@ -5,6 +5,7 @@
 
 #include "../../kernel/core/raft/raft.h"
 #include "../cluster/access.h"
+#include "../cluster/ask.h"
 #include "../cluster/cache.h"
 #include "../cluster/election.h"
 #include "../cluster/keys.h"
@@ -139,29 +140,39 @@ static int set_copies(struct target *t, const struct args *a)
 	       pooled_set_copies(t->pool, &v, copies, a->opt[OPT_FORCE], confirm);
 }
 
+static int set_timeout(const struct target *t, const struct group *device, u32 ms)
+{
+	return nl_fail(t->nl, t->name, nl_set(t->nl, device, &(struct nl_settings){
+		.has_io_timeout = true, .io_timeout_ms = ms }));
+}
+
 /* Only a copy can store settings, so that becomes the target.  The device must not wait for it. */
 static int tune_client(struct target *t, const struct nl_settings *s)
 {
 	struct group device = t->group;
+	u32 before = t->vol->io_timeout;
+	int ret;
 
 	target_prefer_copy(t);
 	if (member_is_client(t->vol))
 		return fail(REFUSED(UNSUPPORTED), "%s: set that on a machine with a copy; 'raftblk status %s' lists them",
 			    t->vol->name, t->vol->name);
 	if (!s->has_io_timeout)
-		return EXIT_OK;
-	return nl_fail(t->nl, t->name, nl_set(t->nl, &device, &(struct nl_settings){
-		.has_io_timeout = true, .io_timeout_ms = s->io_timeout_ms }));
+		return tune_volume(t, s);
+	ret = set_timeout(t, &device, s->io_timeout_ms) ?: tune_volume(t, s);
+	if (tune_was_refused(ret))
+		set_timeout(t, &device, before);
+	return ret;
 }
 
-/* With such a setting, the export would not start at the next take-over. */
-static int refuse_if_exported(const struct target *t, bool writeback, u32 io_timeout_ms)
+/* The leader knows only of an export that runs, and only from release 0.5 on. */
+static int refuse_if_exported(const struct target *t)
 {
-	if ((!writeback && !io_timeout_ms) || !service_exports(t->vol->name))
+	struct service s;
+
+	if (service_find(&s, t->vol->name) || !service_exports(&s, t->vol->name))
 		return EXIT_OK;
-	return fail(REFUSED(IN_USE), "%s is exported over NVMe/TCP. %s", t->name, writeback ?
-		    "With cache=writeback, its host would not learn that a take-over has lost writes" :
-		    "With an io-timeout, its host would get an error in place of a take-over");
+	return fail(REFUSED(IN_USE), "%s: " ASK_EXPORTED, t->name);
 }
 
 static int run_set(struct target *t, const struct args *a)
@@ -200,20 +211,19 @@ static int run_set(struct target *t, const struct args *a)
 	}
 	if (ret)
 		return ret;
-	ret = target_require(t) ?: target_check_member(t) ?:
-	      refuse_if_exported(t, writeback, s.io_timeout_ms);
+	ret = target_require(t) ?: target_check_member(t);
+	if (!ret && (writeback || s.io_timeout_ms))
+		ret = refuse_if_exported(t);
 	if (!ret && t->kind == TARGET_POOL && (shares || caches || s.has_io_timeout))
 		ret = fail(EXIT_USAGE, "'%s' is a pool; set that for one of its volumes, as in '%s/NAME'",
 			   t->vol->name, t->vol->name);
 	if (!ret && t->kind == TARGET_POOLED && (ciphers || replace_after))
 		ret = fail(EXIT_USAGE, "that is a setting of the whole pool; name it as '%s'", t->vol->pool);
-	if (!ret && tunes && member_is_client(t->vol))
-		ret = tune_client(t, &s);
 	if (replace_after && !ret)
 		ret = target_open_pool(t) ?: pool_set_replace_after(t->pool, replace_after);
 	/* These come first, because they have an effect even without a majority. */
 	if (tunes && !ret)
-		ret = tune_volume(t, &s);
+		ret = member_is_client(t->vol) ? tune_client(t, &s) : tune_volume(t, &s);
 	if (elects && !ret)
 		ret = election_set(t, paxos);
 	/* With release 0.4, cache and sharing exclude each other.  So what ends comes first. */

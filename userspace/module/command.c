@@ -141,13 +141,17 @@ int nl_suspect(struct nl *nl, const struct group *group)
 	return nl_call(nl, nlh, NULL, NULL);
 }
 
-int nl_give_notice(struct nl *nl, const char *name, u32 wait_ms, bool ready)
+int nl_give_notice(struct nl *nl, const char *name, u32 wait_ms, bool ready, bool exports)
 {
 	struct nlmsghdr *nlh = request_for(nl, VOLUME_GROUP(name), RAFTBLK_CMD_SET);
+	int err;
 
 	mnl_attr_put_u32(nlh, RAFTBLK_A_VOLUME_OWNER_WAIT, wait_ms);
 	mnl_attr_put_u8(nlh, RAFTBLK_A_VOLUME_OWNER_READY, ready);
-	return nl_call(nl, nlh, NULL, NULL);
+	nl_put_flag(nlh, RAFTBLK_A_VOLUME_OWNER_EXPORTS, exports);
+	err = nl_call(nl, nlh, NULL, NULL);
+	/* A module before 0.5 refuses the attribute, but the service needs its notice. */
+	return err == -EINVAL && exports ? nl_give_notice(nl, name, wait_ms, ready, false) : err;
 }
 
 int nl_stand_by(struct nl *nl, const char *name, bool on)

@@ -76,7 +76,7 @@ int nl_set(struct nl *nl, const struct group *group, const struct nl_settings *s
 int nl_suspect(struct nl *nl, const struct group *group);
 
 /* As the owner: propose "owner_wait" and "owner_ready" of the status.  Return 0 or -errno. */
-int nl_give_notice(struct nl *nl, const char *name, u32 wait_ms, bool ready);
+int nl_give_notice(struct nl *nl, const char *name, u32 wait_ms, bool ready, bool exports);
 
 /* Say for the next 20 s that this machine would take the service, or cease to. */
 int nl_stand_by(struct nl *nl, const char *name, bool on);

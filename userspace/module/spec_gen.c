@@ -655,6 +655,7 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 	  .nested = &spec_set_number, .multi = true },
 	{ SPEC_FIELD(nl_volume, standby, 103, SPEC_BOOL) },
 	{ SPEC_FIELD(nl_volume, first_lost, 104, SPEC_U64) },
+	{ SPEC_FIELD(nl_volume, owner_exports, 105, SPEC_FLAG) },
 	{ SPEC_FIELD(nl_volume, groups, 0, SPEC_NEST),
 	  .nested = &spec_set_group, .multi = true },
 	{ SPEC_FIELD(nl_volume, device, 0, SPEC_STRING) },
@@ -668,6 +669,6 @@ static const struct spec_attr spec_set_volume_attrs[] = {
 
 const struct spec_set spec_set_volume = {
 	.attrs = spec_set_volume_attrs,
-	.nr = 104,
+	.nr = 105,
 	.size = sizeof(struct nl_volume),
 };

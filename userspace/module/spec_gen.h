@@ -459,6 +459,7 @@ struct nl_volume {
 	struct nl_number *standby_ids;
 	bool standby;
 	u64 first_lost;
+	bool owner_exports;
 	struct nl_group *groups;
 	const char *device;
 	const char *state;
@@ -482,8 +483,8 @@ struct nl_volume {
 		u8 keys_changing, secrets, ticket, client_name, clients, shards, copies, shard;
 		u8 overview, holders, writes_once, far_leader, cache, lost_writes, is_pool, pool;
 		u8 bare, suspect, recalling, set_back, data_generation, lease_until, owner_holds;
-		u8 standby_ids, standby, first_lost, groups, device, state, cause, spare, service;
-		u8 why, next;
+		u8 standby_ids, standby, first_lost, owner_exports, groups, device, state, cause;
+		u8 spare, service, why, next;
 	} has;
 };
 extern const struct spec_set spec_set_volume;

@@ -185,7 +185,7 @@ static bool give_notice(struct daemon *d, unsigned int i)
 	if (h->fd < 0 || !h->owes_notice || (d->v.lost_at && !d->v.unstarted))
 		return false;
 	nl_give_notice(&d->nl, d->s.volume[i], h->leases || wait > SERVICE_WAIT_MS ? wait : 0,
-		       d->started);
+		       d->started, service_exports(&d->s, d->s.volume[i]));
 	h->asked = h->leases;
 	return true;
 }

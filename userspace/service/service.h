@@ -175,8 +175,8 @@ int service_load(struct service *s, const char *name);
 /* The same for the service that has this volume, as its first one or as another one. */
 int service_find(struct service *s, const char *volume);
 
-/* Does a service on this machine export the volume with raftblk-nvme@.service? */
-bool service_exports(const char *volume);
+/* Does the service export the volume with raftblk-nvme@.service? */
+bool service_exports(const struct service *s, const char *volume);
 
 /* ---- state.c ---- */
 

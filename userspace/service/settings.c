@@ -175,14 +175,11 @@ int service_find(struct service *s, const char *volume)
 	return err;
 }
 
-bool service_exports(const char *volume)
+bool service_exports(const struct service *s, const char *volume)
 {
 	char unit[SERVICE_WORDS];
-	struct service s;
 
-	if (service_find(&s, volume))
-		return false;
-	for (const char *units = s.units; service_next_word(&units, unit);)
+	for (const char *units = s->units; service_next_word(&units, unit);)
 		if (!strcmp(unit, FORMAT("raftblk-nvme@%s.service", volume)))
 			return true;
 	return false;

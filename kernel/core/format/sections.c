@@ -215,5 +215,6 @@ bool raftblk_sections_notice(const struct raftblk_sections *s, u64 token, struct
 		return false;
 	n->wait_ms = min_t(u32, le32_to_cpu(d->wait_ms), RAFTBLK_NOTICE_WAIT_MAX);
 	n->ready = le32_to_cpu(d->flags) & RAFTBLK_NOTICE_F_READY;
+	n->exports = le32_to_cpu(d->flags) & RAFTBLK_NOTICE_F_EXPORT;
 	return true;
 }

@@ -28,6 +28,7 @@ struct raftblk_hash_key {
 struct raftblk_notice {
 	u32 wait_ms;
 	bool ready;
+	bool exports;
 };
 
 /* The space that a section with @bytes of content takes in a list. */

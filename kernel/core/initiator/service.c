@@ -77,6 +77,7 @@ void raftblk_service_ask(const struct raftblk_initiator *ini, struct raftblk_msg
 	wish->token = lease->token;
 	wish->wait_ms = lease->notice.wait_ms;
 	wish->ready = lease->notice.ready;
+	wish->exports = lease->notice.exports;
 }
 
 void raftblk_service_learn(struct raftblk_initiator *ini, const struct raftblk_msg *m)

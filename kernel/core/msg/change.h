@@ -132,6 +132,7 @@ struct raftblk_asker {
  * - ELECTION, FENCE, UNFENCE, SHARE, KEYS, CACHE: -EOPNOTSUPP: the volume lacks the feature
  * - SHARE, CACHE: -EMEDIUMTYPE: the volume would be shared and have a write cache, and the leader,
  *   the writer or the asker cannot suspend that.  It is older than release 0.5
+ * - TUNE, CACHE: -EBUSY: a service exports the volume, so it gets no io-timeout and no write cache
  * - CLIENT: -EOPNOTSUPP: the volume lacks the feature; -EEXIST: another client has the name;
  *   -ENOSPC: there are too many clients; -ENOENT: there is no client @to; -EKEYEXPIRED: the
  *   volume has got a new secret before the client has attached, so ADD it again

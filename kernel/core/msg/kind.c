@@ -381,6 +381,7 @@ static const struct raftblk_msg_kind msg_kind[] = {
 		       BITS(wish.ready, log_term, 1ULL << 32),
 		       BITS(wish.wary, log_term, 1ULL << 33),
 		       BITS(wish.standby, log_term, 1ULL << 34),
+		       BITS(wish.exports, log_term, 1ULL << 35),
 		       BITS(wish.blind, flags, RAFTBLK_MSG_F_BLIND),
 		       BITS(wish.holding, flags, RAFTBLK_MSG_F_HOLDING),
 		       BITS(wish.stalled, flags, RAFTBLK_MSG_F_STUCK),

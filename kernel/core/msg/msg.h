@@ -308,7 +308,8 @@ enum raftblk_wish_kind {
  * @stalled: the sender's requests have not got on for a while
  * @shared: in a shard: the volume is shared, according to its root
  * @clock: 0, or the sender's clock.  It asks for a struct raftblk_service then
- * @token, @wait_ms, @ready: 0, or the owner with this token asks for a lease, and for this notice
+ * @token: 0, or the owner with this token asks for a lease
+ * @wait_ms, @ready, @exports: the notice that it asks for
  * @wary: the open is that of a service
  * @standby: the sender would take the service
  * @suspends: the sender suspends its write cache if it is asked to.  Releases before 0.5 do not
@@ -323,6 +324,7 @@ struct raftblk_msg_wish {
 	u32 wait_ms;
 	u8 kind;
 	bool ready;
+	bool exports;
 	bool wary;
 	bool standby;
 	bool blind;

@@ -354,7 +354,11 @@ static int give_notice(struct raftblk_group *grp, struct genl_info *info)
 {
 	struct nlattr *wait = info->attrs[RAFTBLK_A_VOLUME_OWNER_WAIT];
 	struct nlattr *ready = info->attrs[RAFTBLK_A_VOLUME_OWNER_READY];
-	struct raftblk_notice n = { wait ? nla_get_u32(wait) : 0, ready && nla_get_u8(ready) };
+	struct raftblk_notice n = {
+		.wait_ms = wait ? nla_get_u32(wait) : 0,
+		.ready = ready && nla_get_u8(ready),
+		.exports = nla_get_flag(info->attrs[RAFTBLK_A_VOLUME_OWNER_EXPORTS]),
+	};
 	int err = raftblk_group_is_copy(grp) ?
 		  raftblk_replica_give_notice(raftblk_replica_of(grp->ini), raftblk_now(), &n) :
 		  raftblk_ini_give_notice(grp->ini, raftblk_now(), &n);

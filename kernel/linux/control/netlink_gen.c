@@ -62,7 +62,7 @@ static const struct nla_policy raftblk_token_nl_policy[RAFTBLK_A_VOLUME_MINOR + 
 };
 
 /* RAFTBLK_CMD_SET */
-static const struct nla_policy raftblk_set_nl_policy[RAFTBLK_A_VOLUME_STANDBY + 1] = {
+static const struct nla_policy raftblk_set_nl_policy[RAFTBLK_A_VOLUME_OWNER_EXPORTS + 1] = {
 	[RAFTBLK_A_VOLUME_NAME] = { .type = NLA_NUL_STRING, .len = 31, },
 	[RAFTBLK_A_VOLUME_MINOR] = { .type = NLA_U32, },
 	[RAFTBLK_A_VOLUME_IO_TIMEOUT] = { .type = NLA_U32, },
@@ -74,6 +74,7 @@ static const struct nla_policy raftblk_set_nl_policy[RAFTBLK_A_VOLUME_STANDBY + 
 	[RAFTBLK_A_VOLUME_SHARD] = NLA_POLICY_RANGE(NLA_U32, 1, 64),
 	[RAFTBLK_A_VOLUME_SUSPECT] = { .type = NLA_FLAG, },
 	[RAFTBLK_A_VOLUME_STANDBY] = NLA_POLICY_MAX(NLA_U8, 1),
+	[RAFTBLK_A_VOLUME_OWNER_EXPORTS] = { .type = NLA_FLAG, },
 };
 
 /* RAFTBLK_CMD_VERIFY */
@@ -208,7 +209,7 @@ static const struct genl_ops raftblk_nl_ops[] = {
 		.cmd		= RAFTBLK_CMD_SET,
 		.doit		= raftblk_nl_set_doit,
 		.policy		= raftblk_set_nl_policy,
-		.maxattr	= RAFTBLK_A_VOLUME_STANDBY,
+		.maxattr	= RAFTBLK_A_VOLUME_OWNER_EXPORTS,
 		.flags		= GENL_ADMIN_PERM,
 	},
 	{

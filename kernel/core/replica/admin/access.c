@@ -26,19 +26,6 @@ static int member_check(struct raftblk_replica *rep, const struct raftblk_change
 	return raftblk_writers_have_room(t, c->to) ? 0 : -EAGAIN;
 }
 
-/* Return 1 if the owner has given a notice, as a service does; 0 if not; or -EAGAIN. */
-static int owner_serves(struct raftblk_replica *rep)
-{
-	const struct raftblk_owner *owner = &rep->track.writers.owner;
-	struct raftblk_notice n;
-
-	if (!raftblk_sections_are_newest(rep)) {
-		raftblk_apply_hurry(rep);
-		return -EAGAIN;
-	}
-	return owner->node && raftblk_sections_notice(&rep->applied.sections, owner->token, &n);
-}
-
 /* A wish from before the newest open may have come last.  It says nothing about that open. */
 static int wish_holds(const struct raftblk_msg_wish *wish, const struct raftblk_writer *w)
 {
@@ -84,7 +71,8 @@ static int user_holds(struct raftblk_replica *rep, u32 id)
  */
 int raftblk_fence_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
-	int serves = c->to == rep->track.writers.owner.node ? owner_serves(rep) : 0;
+	struct raftblk_notice n;
+	int serves = c->to == rep->track.writers.owner.node ? raftblk_owner_notice(rep, &n) : 0;
 	int holds = c->if_idle ? user_holds(rep, c->to) : 0;
 
 	if (c->by != c->to && raftblk_user_is_banned(rep, c->by))
@@ -186,7 +174,8 @@ static int cache_suspend(struct raftblk_replica *rep, const struct raftblk_chang
 /* A service must run on one machine only, and relies on the volume for that. */
 static int share_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
-	int serves = owner_serves(rep);
+	struct raftblk_notice n;
+	int serves = raftblk_owner_notice(rep, &n);
 
 	if (serves < 0)
 		return serves;

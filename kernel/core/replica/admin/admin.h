@@ -6,8 +6,12 @@
 #include "../io/io.h"
 
 /* notice.c */
-/* Propose the notice in the owner's newest wish. */
+/* Propose the notice that the owner asks for.  Called while wishes come, also from standbys. */
 void raftblk_notice_step(struct raftblk_replica *rep);
+/* Return 1 if the owner has given a notice, as a service does, and set @n; 0 if not; or -EAGAIN. */
+int raftblk_owner_notice(struct raftblk_replica *rep, struct raftblk_notice *n);
+/* May the volume get a write cache or an io-timeout?  Return 0, -EBUSY or -EAGAIN. */
+int raftblk_check_unexported(struct raftblk_replica *rep);
 
 /* settings.c */
 void raftblk_settings_init(struct raftblk_replica *rep);

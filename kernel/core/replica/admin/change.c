@@ -352,7 +352,8 @@ static int set_build(struct raftblk_replica *rep, struct raftblk_config *config,
 	return vote_may_go(rep, config, c->to);
 }
 
-static int tune_build(struct raftblk_config *config, const struct raftblk_change *c)
+static int tune_build(struct raftblk_replica *rep, struct raftblk_config *config,
+		      const struct raftblk_change *c)
 {
 	struct raftblk_member *m = &config->member[raftblk_config_find(config, c->to)];
 
@@ -364,7 +365,8 @@ static int tune_build(struct raftblk_config *config, const struct raftblk_change
 		m->rate_min = c->member.rate_min;
 		m->rate_max = c->member.rate_max;
 	}
-	return 0;
+	return c->tune & RAFTBLK_TUNE_IO_TIMEOUT && c->io_timeout_ms ?
+	       raftblk_check_unexported(rep) : 0;
 }
 
 static int edit_build(struct raftblk_replica *rep, struct raftblk_config *config,
@@ -374,7 +376,7 @@ static int edit_build(struct raftblk_replica *rep, struct raftblk_config *config
 	case RAFTBLK_CHANGE_REMOVE:
 		return remove_build(rep, config, c);
 	case RAFTBLK_CHANGE_TUNE:
-		return tune_build(config, c);
+		return tune_build(rep, config, c);
 	default:
 		return set_build(rep, config, c);
 	}

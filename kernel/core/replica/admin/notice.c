@@ -7,7 +7,8 @@ static int notice_propose(struct raftblk_replica *rep, u64 token, const struct r
 {
 	struct raftblk_disk_notice d = {
 		.token = cpu_to_le64(token),
-		.flags = cpu_to_le32(n->ready ? RAFTBLK_NOTICE_F_READY : 0),
+		.flags = cpu_to_le32((n->ready ? RAFTBLK_NOTICE_F_READY : 0) |
+				     (n->exports ? RAFTBLK_NOTICE_F_EXPORT : 0)),
 	};
 	u32 bytes, wait_ms = min_t(u32, n->wait_ms, RAFTBLK_NOTICE_WAIT_MAX);
 	__le64 list[1 + sizeof(d) / sizeof(__le64)] = { };
@@ -15,7 +16,7 @@ static int notice_propose(struct raftblk_replica *rep, u64 token, const struct r
 	u64 index;
 
 	if (raftblk_sections_notice(&rep->applied.sections, token, &old) &&
-	    old.wait_ms >= wait_ms && old.ready == n->ready)
+	    old.wait_ms >= wait_ms && old.ready == n->ready && old.exports == n->exports)
 		return raftblk_sections_are_newest(rep) ? 0 : -EAGAIN;
 	/* The owner may rely on the old time until it has learned the new one, so it only grows. */
 	d.wait_ms = cpu_to_le32(max(wait_ms, old.wait_ms));
@@ -42,13 +43,44 @@ int raftblk_replica_give_notice(struct raftblk_replica *rep, u64 now,
 void raftblk_notice_step(struct raftblk_replica *rep)
 {
 	const struct raftblk_owner *owner = &rep->track.writers.owner;
+	const struct raftblk_lease *own = &rep->ini.owner.lease;
 	const struct raftblk_sender *s;
 
-	if (!raftblk_ini_has_leases(&rep->ini) || !raftblk_replica_admits_others(rep) ||
-	    owner->node == rep->raft.id)
+	if (!raftblk_ini_has_leases(&rep->ini) || !raftblk_replica_admits_others(rep))
 		return;
+	if (owner->node == rep->raft.id) {
+		/* An earlier leader of release 0.4 has left the export out of the notice. */
+		if (own->notice.exports && own->token == owner->token)
+			notice_propose(rep, owner->token, &own->notice);
+		return;
+	}
 	s = raftblk_sender_find(rep, owner->node);
 	if (s && s->owed && s->wish.wait_ms && s->wish.token == owner->token)
-		notice_propose(rep, owner->token,
-			       &(struct raftblk_notice){ s->wish.wait_ms, s->wish.ready });
+		notice_propose(rep, owner->token, &(struct raftblk_notice){
+			s->wish.wait_ms, s->wish.ready, s->wish.exports });
+}
+
+int raftblk_owner_notice(struct raftblk_replica *rep, struct raftblk_notice *n)
+{
+	const struct raftblk_owner *owner = &rep->track.writers.owner;
+
+	if (!raftblk_sections_are_newest(rep)) {
+		raftblk_apply_hurry(rep);
+		return -EAGAIN;
+	}
+	return owner->node && raftblk_sections_notice(&rep->applied.sections, owner->token, n);
+}
+
+/*
+ * The host of an export would not learn that a take-over has lost cached writes, and it takes an
+ * error for final.  The notice outlasts a dead owner, so this also holds until the take-over.
+ */
+int raftblk_check_unexported(struct raftblk_replica *rep)
+{
+	struct raftblk_notice n;
+	int given = raftblk_owner_notice(rep, &n);
+
+	if (given < 0)
+		return given;
+	return given && n.exports ? -EBUSY : 0;
 }

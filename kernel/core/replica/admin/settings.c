@@ -89,9 +89,9 @@ static int last_owner_check(struct raftblk_replica *rep)
 
 int raftblk_cache_mode_begin(struct raftblk_replica *rep, struct raftblk_change *c)
 {
-	int err = 0;
+	int err = c->writeback ? raftblk_check_unexported(rep) : 0;
 
-	if (c->writeback && !rep->ini.writeback && rep->track.writers.shared)
+	if (!err && c->writeback && !rep->ini.writeback && rep->track.writers.shared)
 		err = last_owner_check(rep);
 	if (err)
 		return err;
