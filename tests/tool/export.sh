@@ -84,6 +84,17 @@ for address in 10.0.0.1:4420 10.0.0.1/24 '10.0.0.1 10.0.0.2' '10.0.0.1 PORT=4421
 done
 refused "a bad value in a drop-in" 1 "cannot be one NQN" start "" HOSTS='nqn.a;nqn.b'
 
+hosts() { echo "HOSTS=$(seq -s , -f nqn.%g "$1")"; }
+says() { "${@:2}" 2> said && if [ -n "$1" ]; then grep -q "$1" said; else [ ! -s said ]; fi; }
+check "20 hosts fit, and a name counts once" says "" start "$(hosts 20),nqn.1"
+check "21 get a warning, but their export" says "list 21 hosts" start "$(hosts 21)"
+hosts 18 > etc/raftblk/vol1.nvme && hosts 9 > etc/raftblk/vol1.nvme.old
+check "the hosts of two exports fit" says "" start "$H"
+hosts 19 > etc/raftblk/vol1.nvme
+check "or get a warning before they meet" says "list 21 hosts" sh script check vol0
+echo ADDR=1 > etc/raftblk/vol1.nvme
+check "another export's mistake does no harm" says "" start "$H"
+
 start "$H" && echo ADDR=10.0.0.1 >> $FILE
 refused "check names a mistake" 1 "line 2" sh script check vol0
 refused "and a volume without settings" 1 "does not exist" sh script check vol9
