@@ -71,6 +71,9 @@ int nl_get(struct nl *nl, const char *which, struct nl_volume **volumes);
 /* The list of nl_get() leaves out copies in a pool that have no device.  This one has them. */
 int nl_get_all(struct nl *nl, struct nl_volume **volumes);
 
+/* Take the unwanted volumes out of the list at @link, and free them. */
+void nl_drop(struct nl_volume **link, bool (*is_unwanted)(const struct nl_volume *vol));
+
 /* nl_get(), but errors are printed.  Return EXIT_OK or an exit code. */
 int nl_show(struct nl *nl, const char *which, struct nl_volume **volumes);
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
+#include <fnmatch.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -44,4 +45,9 @@ struct nl_volume *pooled_find(struct nl *nl, const char *pool, const char *name,
 		    (!found || vol->bare == copy))
 			found = vol;
 	return found ? spec_get(found) : NULL;
+}
+
+bool pooled_is_idle_view(const char *name, const struct nl_volume *device)
+{
+	return !fnmatch(VIEW_PATTERN, name, 0) && !or_zero(device, openers);
 }

@@ -8,6 +8,9 @@
 
 #define POOLED_NAME	(RAFTBLK_NAME_LEN + 40)
 
+/* The names of the clones through which the plugin for Proxmox reads snapshots */
+#define VIEW_PATTERN	"view.????????????.????????????"
+
 /* Has @text the form "POOL/NAME"?  Then copy POOL to @pool, and return NAME; else NULL. */
 const char *pooled_split(const char *text, char pool[RAFTBLK_NAME_LEN]);
 
@@ -19,5 +22,11 @@ int pooled_check_name(const char *text, int code);
  * copy.  @copy says which of them is wanted then.
  */
 struct nl_volume *pooled_find(struct nl *nl, const char *pool, const char *name, bool copy);
+
+/*
+ * A view stays attached after its use, and the plugin replaces one that does not work.  So nothing
+ * waits for a view unless its @device is open.  @device is NULL if this machine has none.
+ */
+bool pooled_is_idle_view(const char *name, const struct nl_volume *device);
 
 #endif /* RAFTBLK_TOOL_POOLED_H */

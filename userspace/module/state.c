@@ -8,12 +8,12 @@ int nl_get_all(struct nl *nl, struct nl_volume **volumes)
 	return nl_get_since(nl, NULL, false, nl_now(), volumes);
 }
 
-static void drop_bare(struct nl_volume **link)
+void nl_drop(struct nl_volume **link, bool (*is_unwanted)(const struct nl_volume *vol))
 {
 	while (*link) {
 		struct nl_volume *vol = *link;
 
-		if (!vol->bare) {
+		if (!is_unwanted(vol)) {
 			link = (struct nl_volume **)&vol->head.next;
 			continue;
 		}
@@ -23,12 +23,17 @@ static void drop_bare(struct nl_volume **link)
 	}
 }
 
+static bool is_bare(const struct nl_volume *vol)
+{
+	return vol->bare;
+}
+
 int nl_get_group(struct nl *nl, const struct group *group, struct nl_volume **volumes)
 {
 	int err = nl_get_since(nl, group, false, nl_now(), volumes);
 
 	if (!err && !group)
-		drop_bare(volumes);
+		nl_drop(volumes, is_bare);
 	return err;
 }
 

@@ -5,6 +5,7 @@
 #include "command.h"
 #include "message.h"
 #include "observe.h"
+#include "pooled.h"
 #include "volume.h"
 #include "whole.h"
 
@@ -210,10 +211,18 @@ static void add_bare_copies(struct nl *nl, struct nl_volume *volumes)
 	}
 }
 
+/* The verdict on its pool names it. */
+static bool is_dead_view(const struct nl_volume *vol)
+{
+	return vol->has.pool && !vol->quorum && pooled_is_idle_view(vol->name, vol);
+}
+
 int whole_show(struct nl *nl, const struct group *group, struct nl_volume **volumes)
 {
 	int ret = nl_show_group(nl, group, volumes);
 
+	if (!group)
+		nl_drop(volumes, is_dead_view);
 	list_for_each(vol, *volumes)
 		whole_gather(nl, vol);
 	add_bare_copies(nl, *volumes);

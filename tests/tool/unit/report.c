@@ -362,6 +362,23 @@ static void test_stopped(void)
 	says("its only copy is lost", "tank STOPPED: db: I/O waits; the copy on n1 is lost", "restore a backup");
 }
 
+static void test_view(void)
+{
+	begin(3);
+	strcpy(db->name, "view.92def1d2383e.792534448682");
+	db->nr_places = db->copies = 1;
+	db->place[0].machine = 3;
+	volume_user_add(db, 1);
+	goes_away(3, MINUTE);
+	says("an idle view stops nothing", "tank DEGRADED: ", "!STOPPED", "!I/O waits", "!stopped",
+	     "does not work, and Proxmox", "the copy on n3 is away", "--detach --force");
+	add_up(RAFTBLK_CAUSE_NO_MAJORITY, "no copy answers");
+	field_set(r->pool.up, bare, false);
+	says("nor does its device", "tank DEGRADED: ", "!STOPPED");
+	field_set(r->pool.up, openers, 1);
+	says("a view that is open does", "tank STOPPED: view.", "I/O waits");
+}
+
 static void test_unfinished(void)
 {
 	begin(3);
@@ -503,6 +520,7 @@ void test_report(void)
 	test_full();
 	test_refusing();
 	test_stopped();
+	test_view();
 	test_unfinished();
 	test_here();
 	test_dead_device();

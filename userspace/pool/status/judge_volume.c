@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The finding about a pool's volume, from what the catalog and the root say of its copies. */
 #include "../../module/observe.h"
+#include "../../module/pooled.h"
 #include "../../module/volume.h"
 #include "../plan/choose.h"
 #include "../plan/lost.h"
@@ -462,6 +463,15 @@ static void judge_ready(struct finding *f)
 	judge_local(f, pool_device_up(f->pool, f->volume->uuid));
 }
 
+/* Nothing is lost, because the plugin for Proxmox makes the view again from its snapshot. */
+static void judge_dead_view(struct finding *f)
+{
+	f->cause = RAFTBLK_CAUSE_FEW_COPIES;
+	state(f, CONDITION_DEAD_VIEW);
+	state_failed(f, VOTERS);
+	advise(f, ADVICE_DELETE_VIEW);
+}
+
 struct finding judge_volume(const struct pool *pool, const struct pool_volume *v)
 {
 	struct finding f = FINDING(pool, RAFTBLK_CAUSE_NONE, .volume = v, .name = v->name);
@@ -471,10 +481,12 @@ struct finding judge_volume(const struct pool *pool, const struct pool_volume *v
 		return f;
 	}
 	f.good = find(&f, ALL, STATE(GOOD)).nr;
-	if (v->state == VOLUME_READY)
-		judge_ready(&f);
-	else
+	if (v->state != VOLUME_READY)
 		judge_new(&f);
+	else if (!has_majority(&f) && pooled_is_idle_view(v->name, pool_device_up(pool, v->uuid)))
+		judge_dead_view(&f);
+	else
+		judge_ready(&f);
 	if (!f.conditions.nr) {
 		state(&f, CONDITION_WHOLE);
 		f.redundant = true;

@@ -93,6 +93,8 @@
 	X(DATA_MISSING, "no copy that works has all writes, so I/O waits") \
 	X(ALONE, "only {hosts} has the writes since {date}") \
 	X(NO_COPY, "I/O waits") \
+	X(DEAD_VIEW, "this view of a snapshot does not work, and Proxmox replaces it at its " \
+	  "next use") \
 	X(FEW_COPIES, "{count} of {amount} copies work{s|}") \
 	X(NO_SPARE, "no other machine can take a copy") \
 	X(COPY_DUE, "the pool is about to make another") \
@@ -210,6 +212,8 @@
 	X(FEWER_VOLUMES, "delete volumes, or let another machine join") \
 	/* a volume */ \
 	X(DELETE, "'raftblk delete {pool}/{volume}' gives it up") \
+	X(DELETE_VIEW, "'raftblk delete {pool}/{volume} --detach --force' removes it now, and " \
+	  "the snapshot stays") \
 	X(CLOSE, "unmount or close the volume there for a moment") \
 	X(CLOSE_OTHERS, "if this lasts, do so on {hosts}") \
 	X(WRITE_BLOCKS, "dmesg on {any} names the sectors; if no disk can read them again, " \
