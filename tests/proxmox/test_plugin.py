@@ -232,6 +232,14 @@ class Plugin(FakeState, unittest.TestCase):
         self.fails(f'set tank/{DISK} shared=no', 'no-leader')
         dies('no-leader', self.pve.activate_volume, DISK)
 
+    def test_an_activation_outlasts_a_device_that_is_replaced(self) -> None:
+        self.pve.activate_volume(DISK)
+        self.fails(f'set tank/{DISK} shared=no', 'not-up')
+        with self.changed() as state:
+            state['steps'] = [[2, DISK, {'uuid': 'new'}]]
+        self.pve.activate_volume(DISK)
+        self.assertEqual(self.state['devices'][DISK]['uuid'], 'new')
+
     def test_the_warnings_of_the_tool_reach_the_task(self) -> None:
         self.runs_on_n2()
         with self.changed() as state:
@@ -250,6 +258,45 @@ class Plugin(FakeState, unittest.TestCase):
             state['volumes'][DISK]['good_copies'] = 2
         dies('keeps its size', self.pve.volume_resize, DISK, 16 * MIB)
         self.assertEqual(self.state['volumes'][DISK]['size'], 8 * MIB)
+
+    def test_a_growth_that_has_begun_does_not_fail(self) -> None:
+        self.pve.variables['patience'] = 0
+        self.fails('resize', 'timed-out')
+        with self.changed() as state:
+            state['steps'] = [[2, DISK, {'wanted_size': 16 * MIB}], [1, None, {'majority': False}],
+                              [1, None, {'majority': True}], [2, DISK, {'size': 16 * MIB}]]
+        self.assertEqual(self.pve.volume_resize(DISK, 16 * MIB), 1)
+        self.assertEqual(self.state['volumes'][DISK]['size'], 16 * MIB)
+        self.assertIn('do not repeat', *self.pve.task_warnings)
+
+    def test_a_growth_that_has_not_begun_fails(self) -> None:
+        self.fails('resize', 'timed-out')
+        dies('timed-out', self.pve.volume_resize, DISK, 16 * MIB)
+        dies('out-of-range', self.pve.volume_resize, DISK, 4 * MIB)
+
+    def test_a_growth_under_way_is_not_said_to_keep_its_size(self) -> None:
+        with self.changed() as state:
+            state['volumes'][DISK].update(wanted_size=16 * MIB, good_copies=2)
+        self.assertEqual(self.pve.volume_resize(DISK, 16 * MIB), 1)
+
+    def test_a_disk_gets_the_cache_that_the_storage_names(self) -> None:
+        for named, gets in ((None, 'writethrough'), ('writeback', 'writeback'), (None, 'writeback'),
+                            ('writethrough', 'writethrough')):
+            self.pve.config['raftblk-cache'] = named
+            self.pve.activate_volume(DISK)
+            self.assertEqual(self.state['volumes'][DISK]['cache'], gets)
+        self.pve.config['raftblk-cache'] = '--help'
+        dies('is no cache', self.pve.activate_volume, DISK)
+        self.assertIn('raftblk-cache', self.pve.call('options'))
+
+    def test_a_migration_leaves_the_cache_to_the_volume(self) -> None:
+        self.pve.config['raftblk-cache'] = 'writeback'
+        self.pve.activate_volume(DISK)
+        self.runs_on_n2()
+        self.pve.activate_volume(DISK, migrated_from='n2')
+        self.pve.deactivate_volume(DISK)
+        self.assertEqual(self.state['done'][-2:],
+                         [f'set tank/{DISK} shared={how}' for how in ('yes', 'no')])
 
     def test_a_snapshot_that_could_not_be_rolled_back_fails(self) -> None:
         with self.changed() as state:
@@ -357,6 +404,33 @@ class Plugin(FakeState, unittest.TestCase):
         for _ in range(2):
             self.assertEqual(self.pve.free_image(DISK, scalar=False), [None])
         self.has()
+
+    def view_is(self, snapshot: str, how: str) -> str:
+        """Give the snapshot a view whose copy is in this state.  Return the view's name."""
+        self.pve.activate_volume(DISK, snapshot)
+        view = os.path.basename(self.pve.path(DISK, snapshot))
+        with self.changed() as state:
+            state['volumes'][view].update(attached=[1, 2], good_copies=int(how == 'good'),
+                                          places=[{'machine': 3, 'wanted': True, 'state': how}])
+        return view
+
+    def test_a_view_is_replaced_if_its_copy_has_failed(self) -> None:
+        self.pve.volume_snapshot(DISK, 'a')
+        for how in 'good', 'absent', 'leaderless', 'away', 'stopped', 'lost':
+            view = self.view_is('a', how)
+            old = self.state['volumes'][view]['uuid']
+            self.pve.activate_volume(DISK, 'a')
+            self.assertEqual(self.state['devices'][view]['uuid'] != old,
+                             how in ('away', 'stopped', 'lost'), how)
+
+    def test_only_a_view_without_its_copy_goes_by_force(self) -> None:
+        for snapshot, how in ('a', 'good'), ('b', 'away'), ('c', 'away'):
+            self.pve.volume_snapshot(DISK, snapshot)
+            self.view_is(snapshot, how)
+        self.pve.volume_snapshot_delete(DISK, 'b')
+        self.pve.free_image(DISK)
+        self.has()
+        self.assertEqual(sum('--force' in line for line in self.state['done']), 2)
 
     def test_a_view_never_shows_an_older_snapshot_of_its_name(self):
         self.pve.volume_snapshot(DISK, 'vzdump')

@@ -11,6 +11,7 @@ use base qw(PVE::Storage::Plugin);
 
 use Fcntl qw(O_EXCL O_RDONLY O_RDWR);
 use List::Util qw(any first min sum0);
+use PVE::RESTEnvironment ();
 use Time::HiRes ();
 
 use Raftblk::Names ();
@@ -22,6 +23,7 @@ our $PATIENCE_SECONDS = 60;
 
 my $NEWEST_API = 15;
 my $STREAM = 'raw+size';
+my @CACHES = qw(writethrough writeback);
 my $BLOCK = 4096;
 my $SMALLEST = 4 << 20;
 my $COPIES = 3;           # the default of a tool that reports none
@@ -53,13 +55,20 @@ sub properties {
             minimum     => 1,
             maximum     => 15,
         },
+        'raftblk-cache' => {
+            type        => 'string',
+            description => 'Write cache that each disk gets when its guest starts. '
+                . 'By default, a disk keeps its setting, and a new one has no cache.',
+            enum => [@CACHES],
+        },
     };
 }
 
 sub options {
     return {
         pool => { fixed => 1 },
-        map { $_ => { optional => 1 } } qw(raftblk-copies nodes disable content bwlimit shared),
+        map { $_ => { optional => 1 } }
+            qw(raftblk-copies raftblk-cache nodes disable content bwlimit shared),
     };
 }
 
@@ -80,6 +89,12 @@ sub _copies {
 sub _copies_option {
     my ($copies) = @_;
     return defined $copies ? ('--copies', $copies) : ();
+}
+
+sub _cache_setting {
+    my ($scfg) = @_;
+    my $named = $scfg->{'raftblk-cache'} // return;
+    return 'cache=' . ((first { $_ eq $named } @CACHES) // die "raftblk: '$named' is no cache\n");
 }
 
 sub _disk {
@@ -279,7 +294,7 @@ sub _delete_views {
     my ($pool, $name) = @_;
     my $prefix = Raftblk::Names::views_of($pool->name(), $name);
     my @views = grep { index($_, $prefix) == 0 } map { $_->{name} } @{ $pool->catalog()->{volumes} };
-    $pool->delete_volume($_) for @views;
+    $pool->delete_view($_) for @views;
     return;
 }
 
@@ -294,21 +309,48 @@ sub free_image {
     return undef;    ## no critic (ProhibitExplicitReturnUndef): Proxmox runs any other value
 }
 
+# The pool finishes each growth that its catalog has, but Proxmox takes an error for no change.  A
+# user would repeat '+100G', and no disk can shrink.  So this waits as long as it takes.
+sub _await_growth {
+    my ($pool, $name, $size, $has_ended) = @_;
+    return if _await($has_ended);
+    PVE::RESTEnvironment::log_warn("raftblk: waiting until $name has grown to $size bytes; see "
+        . "'raftblk status @{[ $pool->name() ]}'. If you stop this task, the disk may still grow. "
+        . "Then do not repeat the task, but run 'qm rescan' or 'pct rescan'");
+    1 while !_await($has_ended);
+    return;
+}
+
+sub _grow {
+    my ($pool, $name, $size) = @_;
+    my $result = Raftblk::Pool::attempt('resize', $pool->id($name), $size);
+    Raftblk::Pool::pass_on_warning($result);
+    return if !$result->{cause};
+    my $volume;
+    _await_growth($pool, $name, $size, sub {
+        my $catalog = $pool->try_catalog();
+        return 0 if !$catalog->{volumes};
+        $volume = $pool->volume($name, $catalog);
+        return $volume->{size} == $size || $volume->{wanted_size} != $size;
+    });
+    Raftblk::Pool::output_of($result) if $volume->{size} != $size;
+    return;
+}
+
 sub volume_resize {
     my ($class, $scfg, $storeid, $volname, $bytes, $running, $snap) = @_;
     die "raftblk: a snapshot cannot be resized\n" if $snap;
     my ($pool, $name, $size) = (_pool($scfg), _disk($volname), _volume_bytes($bytes));
     my $volume = $pool->volume($name);
     if ($size != $volume->{size}) {
-        # The pool would finish the growth later, but Proxmox takes an error for no change.
         die "raftblk: $name keeps its size, because only $volume->{good_copies} of its "
             . "$volume->{copies} copies work; see 'raftblk status @{[ $pool->name() ]}'\n"
-            if $volume->{good_copies} < $volume->{copies};
-        Raftblk::Pool::run_and_warn('resize', $pool->id($name), $size);
+            if $volume->{good_copies} < $volume->{copies} && $size != $volume->{wanted_size};
+        _grow($pool, $name, $size);
     }
     # QEMU looks at the device next.
-    _await(sub { (($pool->device($name) // return 1)->{size}) >= $size })
-        or die "raftblk: $name has grown, but not its device on this node yet\n";
+    _await_growth($pool, $name, $size,
+        sub { (($pool->device($name) // return 1)->{size}) >= $size });
     return 1;
 }
 
@@ -326,28 +368,32 @@ sub _attach {
 sub _attach_view {
     my ($pool, $name, $snapshot) = @_;
     my $view = Raftblk::Names::view($pool->name(), $name, $snapshot);
+    $pool->delete_view($view) if $pool->is_dead($view);    # other machines may have the snapshot
     my $result = Raftblk::Pool::attempt('create', $pool->id($view), '--from',
         $pool->id($name, $snapshot), '--copies', 1);
     Raftblk::Pool::output_of($result, 'exists');
     my $attached;
     _finally(sub { _attach($pool, $view); $attached = 1 },
-        sub { $pool->delete_volume($view) if !$attached && !$result->{cause} });
+        sub { $pool->delete_view($view) if !$attached && !$result->{cause} });
     return;
 }
 
 # The volume's leader refuses this while two nodes have the disk open for writing.
 sub _unshare {
-    my ($pool, $name) = @_;
-    return Raftblk::Pool::attempt('set', $pool->id($name), 'shared=no');
+    my ($pool, $name, @settings) = @_;
+    return Raftblk::Pool::attempt('set', $pool->id($name), 'shared=no', @settings);
 }
 
-# A device is there from the boot on, but after a power cut its majority may come later.
+# A device is there from the boot on, but after a power cut its majority may come later.  After a
+# rollback that this node has missed, the pool replaces the device.
 sub _await_unshare {
-    my ($pool, $name) = @_;
+    my ($pool, $name, @settings) = @_;
     my $result;
     _await(sub {
-        $result = _unshare($pool, $name);
-        return ($result->{cause} // q{}) !~ /\A(?:no-leader|timed-out|unreachable)\z/x;
+        $result = _unshare($pool, $name, @settings);
+        my $cause = $result->{cause} // q{};
+        _attach($pool, $name) if $cause eq 'not-up';
+        return $cause !~ /\A(?:no-leader|timed-out|unreachable|not-up)\z/x;
     });
     return Raftblk::Pool::output_of($result);
 }
@@ -369,8 +415,8 @@ sub activate_volume {
     }
     _attach($pool, $name);
     if (!$ENV{PVE_MIGRATED_FROM} || !_may_have_writer_elsewhere($pool, $name)) {
-        # This node's status may be old, so always ask the leader.
-        _await_unshare($pool, $name);
+        # This node's status may be old, so always ask the leader.  A cache begins at an open.
+        _await_unshare($pool, $name, _cache_setting($scfg));
         return 1;
     }
     # The QEMU of a migration's target opens the disk for writing while the source still runs.
@@ -452,7 +498,7 @@ sub volume_snapshot {
             die "raftblk: $obstacle. It could not be rolled back, so it is deleted; "
                 . "see 'raftblk status @{[ $pool->name() ]}'\n" if $obstacle;
             # Somebody may have deleted an older snapshot of this name by hand, but not its view.
-            $pool->delete_volume(Raftblk::Names::view($pool->name(), $name, $snapshot));
+            $pool->delete_view(Raftblk::Names::view($pool->name(), $name, $snapshot));
             $is_clean = 1;
         },
         sub { $pool->delete_snapshot($name, $snapshot) if !$is_clean },
@@ -463,7 +509,7 @@ sub volume_snapshot {
 sub volume_snapshot_delete {
     my ($class, $scfg, $storeid, $volname, $snap) = @_;
     my ($pool, $name, $snapshot) = (_pool($scfg), _disk($volname), _snapshot($snap));
-    $pool->delete_volume(Raftblk::Names::view($pool->name(), $name, $snapshot));
+    $pool->delete_view(Raftblk::Names::view($pool->name(), $name, $snapshot));
     $pool->delete_snapshot($name, $snapshot);
     return;
 }

@@ -22,7 +22,7 @@ VARIANTS = {
     'proxmox_witness': {
         'TITLE': 'One of two nodes of Proxmox dies, and the witness lets the other run its guest.',
         'LAB': {'systemd': [1, 2]},
-        'ARGS': {'stories': 'node_dies'}},
+        'ARGS': {'stories': 'node_dies node_away'}},
 }
 
 
@@ -71,6 +71,64 @@ def migrate(n1, n2, n3, disk):
     dies('in use', n3.pve.create_base, disk)
     n2.migrate(disk, n1)
     n1.stop(disk)
+
+
+def migrate_with_cache(n1, n2, _, disk):
+    def caches(host):
+        device = host.node.status(f'{POOL}/{disk}')
+        queue = host.node.run(f'cat /sys/block/raftblk{device["minor"]}/queue/write_cache').out
+        return (device['cache'], device['shared'], queue) == ('writeback', False, 'write back\n')
+
+    for host in n1, n2:
+        host.pve.config['raftblk-cache'] = 'writeback'
+    n1.start(disk)
+    n1.guest.writes_on(n1.node)
+    expect('the cache before', caches(n1))
+    n1.migrate(disk, n2)
+    expect('the cache afterwards', caches(n2))
+    n2.stop(disk)
+    n1.pve.config['raftblk-cache'] = 'writethrough'
+    n1.pve.activate_volume(disk)
+    expect('the cache at the end', caches(n1), False)
+    for host in n1, n2:
+        del host.pve.config['raftblk-cache']
+
+
+def node_away(n1, n2, n3, _):
+    """The node with a view's only copy is away.  With two nodes, n3 is n2."""
+    def fill(host, word):
+        host.pve.activate_volume(disk)
+        host.node.run(f'dd of={host.pve.path(disk)} conv=fsync', input=word)
+
+    def read(host, snapshot=None):
+        host.pve.activate_volume(disk, snapshot)
+        return host.node.run(f'head -c 3 {host.pve.path(disk, snapshot)}', timeout=60).out
+
+    lab, disk = n1.node.lab, n1.pve.alloc_image(103, 'raw', None, 4096)
+    fill(n1, 'one')
+    n1.pve.volume_snapshot(disk, 'one')
+    for host in n1, n2, n3:
+        expect('the view', read(host, 'one'), 'one')
+    view = os.path.basename(n1.pve.path(disk, 'one'))
+    holder, = _pool.places(n1.node)[view]
+    away = next(host for host in (n1, n2, n3) if host.node.number == holder)
+    here = n2 if away is n1 else n1
+    away.dies()
+    _pool.await_said(lab, here.node, 'Proxmox replaces it')
+    lab.wait(lambda: not here.node.status(f'{POOL}/{view}')['quorum'], 60, 'the view to stop')
+    lab.wait(lambda: {one['state'] for one in here.node.status()} == {'degraded'}, 60,
+             'no more than DEGRADED', every=2)
+    expect('the new view', read(here, 'one'), 'one')
+
+    fill(here, 'two')
+    here.pve.volume_snapshot(disk, 'two')
+    fill(here, 'end')
+    here.pve.volume_rollback_is_possible(disk, 'two', [])
+    here.pve.volume_snapshot_rollback(disk, 'two')
+    expect('the disk', read(here), 'two')
+    away.returns(disk)
+    expect('the disk and the view there', (read(away), read(away, 'one')), ('two', 'one'))
+    here.pve.free_image(disk)
 
 
 def node_dies(n1, n2, n3, disk):
@@ -189,7 +247,8 @@ def no_majority(n1, n2, n3, _):
     n1.pve.free_image(disk)
 
 
-STORIES = migrate, node_dies, node_reboots, snapshot_and_rollback, container, template, no_majority
+STORIES = (migrate, migrate_with_cache, node_dies, node_away, node_reboots, snapshot_and_rollback,
+           container, template, no_majority)
 
 
 def run(lab, stories=None):

@@ -9,10 +9,12 @@ use warnings;
 
 use IPC::Open3 qw(open3);
 use JSON::PP ();
-use List::Util qw(any first);
+use List::Util qw(all any first);
 use PVE::RESTEnvironment ();
 
 our $PATH = '/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+my $FAILED = qr/\A(?:away|stopped|refused|lost|bad)\z/x;    # states of a copy
 
 sub checked_name {
     my ($text) = @_;
@@ -131,7 +133,8 @@ sub volume_from {
         is_elsewhere => (any { $_ != $self_id } @{ $json->{attached} }),
         has_copy     => (any { $_->{machine} == $self_id && $_->{wanted} } @{ $json->{places} }),
         has_majority => !!($json->{has_majority} // (2 * $json->{good_copies} > $json->{copies})),
-        map { $_ => checked_number($json->{$_}) } qw(size used copies good_copies),
+        is_dead      => (all { $_->{state} =~ $FAILED } @{ $json->{places} }),
+        map { $_ => checked_number($json->{$_}) } qw(size wanted_size used copies good_copies),
     };
 }
 
@@ -188,6 +191,14 @@ sub volume {
         // die "raftblk: the pool '$self->{name}' has no volume '$name'\n";
 }
 
+# Does the volume exist without any copy that works, or is about to?
+sub is_dead {
+    my ($self, $name) = @_;
+    my $catalog = $self->try_catalog();
+    my $volume = $catalog->{volumes} && $self->find_volume($name, $catalog);
+    return $volume && $volume->{is_dead};
+}
+
 # Return {name => {state, machines}}.
 sub snapshots {
     my ($self, $volume) = @_;
@@ -219,9 +230,15 @@ sub attach {
 
 # What is gone already is no failure.
 sub delete_volume {
-    my ($self, $volume) = @_;
-    output_of(attempt('delete', $self->id($volume), '--detach', '--yes'), 'not-found');
+    my ($self, $volume, @options) = @_;
+    output_of(attempt('delete', $self->id($volume), '--detach', '--yes', @options), 'not-found');
     return;
+}
+
+# Without its copy, a view cannot fence the nodes that have attached it.  It has no data of its own.
+sub delete_view {
+    my ($self, $view) = @_;
+    return $self->delete_volume($view, $self->is_dead($view) ? '--force' : ());
 }
 
 sub delete_snapshot {
