@@ -432,7 +432,7 @@ struct raftblk_disk_section {
 };
 
 #define RAFTBLK_NOTICE_F_READY	0x01	/* the owner's service has been started */
-#define RAFTBLK_NOTICE_F_EXPORT	0x02	/* it exports the volume.  Releases before 0.5 ignore this */
+#define RAFTBLK_NOTICE_F_EXPORT	0x02	/* it exports the volume; release 0.4 ignores this */
 #define RAFTBLK_NOTICE_WAIT_MAX	600000
 
 /**
