@@ -1185,6 +1185,13 @@ attribute-sets:
         doc: >-
           Where the last write that has failed begins on this member's device, in bytes.  Absent
           if there is none.  Since release 0.5.
+      -
+        name: owner-exports
+        value: 106
+        type: flag
+        doc: >-
+          With a notice: the owner's service exports the volume.  The leader then refuses a write
+          cache and an io-timeout.  Since release 0.5.
   -
     name: client
     doc: A machine that may use the volume without a disk.
@@ -2359,7 +2366,7 @@ operations:
       flags: [admin-perm]
       do:
         request:
-          attributes: [name, minor, io-timeout, quorum-reads, rate-min, rate-max, owner-wait, owner-ready, shard, suspect, standby]
+          attributes: [name, minor, io-timeout, quorum-reads, rate-min, rate-max, owner-wait, owner-ready, shard, suspect, standby, owner-exports]
     -
       name: verify
       value: 6
