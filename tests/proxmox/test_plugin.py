@@ -492,6 +492,16 @@ class Plugin(FakeState, unittest.TestCase):
         dies('no-room', self.pve.clone_image, base, 104)
         self.has(base_100_disk_0=[], vm_102_disk_0=['a'], vm_100_disk_1=[])
 
+    def test_the_snapshots_of_a_timer_go_only_if_the_rename_succeeds(self):
+        self.pve.volume_snapshot(DISK, 'auto')
+        with self.changed() as state:
+            state['volumes'][DISK]['snapshots']['auto']['scheduled'] = True
+        self.fails('create', 'no-room')
+        dies('no-room', self.pve.create_base, DISK)
+        self.has(vm_100_disk_0=['auto'])
+        self.pve.create_base(DISK)
+        self.has(base_100_disk_0=[])
+
     def test_a_rename_that_fails_keeps_the_old_disk(self):
         for words, cause in ('snapshot create', 'no-room'), ('create', 'no-room'), (
                 f'delete tank/{DISK}', 'in-use'):

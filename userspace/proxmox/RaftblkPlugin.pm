@@ -570,7 +570,9 @@ sub _rename {
     my ($pool, $storeid, $old, $vmid, $new) = @_;
     die "raftblk: $new exists already. If a stopped task has left it, $old still has the data, "
         . "and 'pvesm free $storeid:$new' removes $new\n" if $new && $pool->find_volume($new);
-    my @snapshots = keys %{ $pool->snapshots($old) };
+    # Those of the pool's timer go with the old volume.
+    my $all = $pool->snapshots($old);
+    my @snapshots = grep { !$all->{$_}{scheduled} } keys %{$all};
     die "raftblk: $old has snapshots, so it cannot get another name\n"
         if any { !Raftblk::Names::is_scaffold($_) } @snapshots;
     my $claim = _claim($pool, $old);

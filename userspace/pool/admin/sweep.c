@@ -7,11 +7,12 @@
 #include "../../lib/error.h"
 #include "../../lib/signals.h"
 #include "../../lib/text.h"
+#include "../../module/pooled.h"
 #include "../local/store.h"
 #include "admin.h"
 
-/* A restore and Proxmox make these for a while, and could not delete one that has a snapshot. */
-#define TRANSIENT	STAGING_PREFIX "*,view.????????????.????????????"
+/* A restore and Proxmox make these for a while, and nobody needs their snapshots or backups. */
+#define TRANSIENT	STAGING_PREFIX "*," VIEW_PATTERN
 
 /* A look takes longer with each volume, so it serves all for which there is nothing to do. */
 #define LOOK_MS		5000
