@@ -481,10 +481,85 @@ static void repair_write(struct raftblk_copy *copy, const struct raftblk_action 
 
 	op->what = act->io;
 	op->by_pages = true;
+	op->whole = RAFTBLK_WHOLE_NOT_BEGUN;
 	raftblk_io_begin(copy->lower, &op->io, RAFTBLK_ACT_REPAIR_WRITE);
+	op->place = block_sector(op, 0);
 	if (raftblk_io_admit(copy->lower, &op->io))
 		write_blocks(op, raftblk_stable_opf(&op->io, U32_MAX, U32_MAX));
 	raftblk_io_end(&op->io);
+}
+
+/* Read or write these @blocks of op->payload, which has room for the whole chunk. */
+static void whole_submit(struct raftblk_chunk_op *op, u64 blocks, blk_opf_t opf)
+{
+	struct raftblk_bio_chain c = {
+		.io = &op->io,
+		.opf = opf,
+		.vecs = hweight64(blocks),
+		.vec = op->vec,
+	};
+	u32 i;
+
+	op->io.status = 0;
+	atomic_set(&op->io.bios, 1);
+	for (i = 0; i < nr_blocks(op); i++) {
+		u64 sector = op->place + i * RAFTBLK_BLOCK_SECTORS;
+		u32 off = i * BLOCK_BYTES;
+
+		if (!has_block(blocks, i))
+			continue;
+		if (c.sector != sector)
+			raftblk_chain_seek(&c, sector);
+		raftblk_chain_add(&c, op->payload->page[off >> PAGE_SHIFT], offset_in_page(off),
+				  block_bytes(op, i));
+	}
+	raftblk_chain_submit(&c);
+	raftblk_io_end(&op->io);
+}
+
+static void whole_add_fetched(struct raftblk_chunk_op *op)
+{
+	u32 i, off = 0;
+
+	for (i = 0; i < nr_blocks(op); i++) {
+		void *block = payload_at(op->payload, i * BLOCK_BYTES);
+
+		if (!has_block(op->what.differ, i))
+			continue;
+		if (has_block(op->what.zero, i)) {
+			memset(block, 0, block_bytes(op, i));
+			continue;
+		}
+		memcpy(block, payload_at(op->what.payload, off), block_bytes(op, i));
+		off += block_bytes(op, i);
+	}
+}
+
+/*
+ * After a snapshot, dm-thin copies its block before it writes a part of it.  That fails for the
+ * very sector that is to be repaired.  So read the chunk's other blocks, and write all of it.  No
+ * entry changes the chunk meanwhile.  A switch may move it, so both steps use op->place.
+ */
+static bool repair_write_goes_on(struct raftblk_copy *copy, struct raftblk_io *io)
+{
+	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
+
+	if (op->whole == RAFTBLK_WHOLE_NOT_BEGUN && io->status && !io->flushing && copy->thin &&
+	    !raftblk_group_is_stopped(&copy->grp)) {
+		op->payload = raftblk_payload_alloc(&copy->grp, nr_blocks(op) * BLOCK_BYTES, false);
+		if (!op->payload)
+			return false;
+		op->whole = RAFTBLK_WHOLE_READING;
+		io->flush_after = false;
+		whole_submit(op, ~op->what.differ, REQ_OP_READ);
+		return true;
+	}
+	if (op->whole != RAFTBLK_WHOLE_READING || io->status)
+		return false;
+	op->whole = RAFTBLK_WHOLE_WRITING;
+	whole_add_fetched(op);
+	whole_submit(op, ~0ULL, raftblk_stable_opf(io, U32_MAX, U32_MAX));
+	return true;
 }
 
 /*
@@ -496,6 +571,8 @@ static void repair_write_ended(struct raftblk_copy *copy, struct raftblk_io *io)
 {
 	struct raftblk_chunk_op *op = container_of(io, struct raftblk_chunk_op, io);
 
+	raftblk_payload_put(op->payload);
+	op->payload = NULL;
 	if (io->status && io->flushing)
 		raftblk_replica_flushed(&copy->replica, raftblk_now(), io->status);
 	else
@@ -528,7 +605,7 @@ const struct raftblk_io_type raftblk_io_chunk_write = {
 };
 
 const struct raftblk_io_type raftblk_io_repair_write = {
-	"repair_write", repair_write, repair_write_ended,
+	"repair_write", repair_write, repair_write_ended, repair_write_goes_on,
 };
 
 /* ---- finding the unreadable blocks ---- */

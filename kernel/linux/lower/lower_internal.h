@@ -80,6 +80,13 @@ struct raftblk_apply_io {
 	struct raftblk_thin_piece piece;	/* what is left of it begins at zero_sector */
 };
 
+/* How far is a repair with writing its whole chunk? */
+enum raftblk_whole {
+	RAFTBLK_WHOLE_NOT_BEGUN,
+	RAFTBLK_WHOLE_READING,
+	RAFTBLK_WHOLE_WRITING,
+};
+
 /**
  * struct raftblk_chunk_op - an operation on a chunk or its blocks: read, compare or write
  *
@@ -89,7 +96,7 @@ struct raftblk_apply_io {
  *
  * @work: hashes or compares blocks, which would take the worker too long
  * @what: the replica's description of the operation
- * @payload: READ, HASH, SERVE: the blocks that were read, without gaps
+ * @payload: READ, HASH, SERVE: the blocks that were read, without gaps; REPAIR_WRITE: see @whole
  * @hash: READ, HASH: the result; SERVE: hashes of the other member's blocks
  * @diff: SERVE: the result
  * @by_pages: WRITE, REPAIR_WRITE: write zeros as data
@@ -97,6 +104,7 @@ struct raftblk_apply_io {
  * @discarding: WRITE: zeros are being discarded on a thin volume, or read afterwards
  * @unchecked: WRITE: the blocks that are still to be read then
  * @check: WRITE: buffer for one of these blocks
+ * @whole, @place: REPAIR_WRITE: its second attempt, and the chunk's first sector on the device
  * @vec: list of pages for the bios, see struct raftblk_bio_chain
  * @buf: REPAIR_LOOK, and READ after an error: buffer for one block
  * @block, @bad: the same: the block being read, and the unreadable ones.  WRITE uses @block too
@@ -113,6 +121,8 @@ struct raftblk_chunk_op {
 	bool discarding;
 	u64 unchecked;
 	void *check;
+	enum raftblk_whole whole;
+	u64 place;
 	struct bio_vec vec[RAFTBLK_CHUNK_BLOCKS];
 	void *buf;
 	u32 block;
