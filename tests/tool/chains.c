@@ -41,6 +41,7 @@ int main(int argc, char **argv)
 	if (argc == 4 && !strcmp(argv[1], "restore"))
 		return restore(argv[2], argv[3]);
 	if (argc == 5 && !strcmp(argv[1], "prune"))
-		return parse_keep(argv[4], 1000, &keep) ?: prune_chains(argv[2], argv[3], &keep);
+		return parse_keep(argv[4], 1000, &keep) ?:
+		       prune_chains(&(struct backup_options){ .dir = argv[2], .keep = keep }, argv[3]);
 	return EXIT_USAGE;
 }

@@ -148,7 +148,7 @@ static int backup(const char *path, const char *dir, bool full)
 		if (!ret)
 			stamp_backup(&chain.newest);
 		if (!ret && o.keep.text)
-			ret = prune_chains(dir, chain.file, &o.keep);
+			ret = prune_chains(&o, chain.file);
 	}
 	chain_close(&chain);
 	if (getenv("PEAK"))

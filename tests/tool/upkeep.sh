@@ -129,9 +129,13 @@ same "displaces none of them" "$(numbers)" "$(echo {1..66})"
 reset && roll_back && KEEP=daily=90 day 64 &> /dev/null && unset BEFORE && cp good.dev dev
 KEEP=1 check "a backup with the data from before the rollback" timer 65
 check "displaces no later one" test -e dir/0065.qcow2
-reset && roll_back && KEEP=daily=90 day 64 &> /dev/null && unset BEFORE && truncate -s 20 dir/.before-*
-KEEP=1 check "the note of the rollback is cut short" day 65
-same "so the earlier chains stay" "$(numbers)" "$(echo {1..66})"
+reset && roll_back && KEEP=daily=90 day 64 &> /dev/null && unset BEFORE
+KEEP=1 check "the backup of one volume, after the pool's" day 65
+same "leaves the chains from before the rollback" "$(numbers)" "$(echo {1..66})"
+truncate -s 20 dir/.before-* && roll_back
+KEEP=1 check "the note of an earlier rollback is cut short" day 66
+same "so the chains before that one stay" "$(numbers)" "$(echo {1..64} 67)"
+unset BEFORE
 
 reset && day 64 &> /dev/null && before=$(numbers)
 for wrong in 90 9000 -9000; do

@@ -199,7 +199,7 @@ int chain_open(struct chain *c, const struct backup_options *o, const char *name
 	u8 uuid[16];
 	int ret;
 
-	*c = (struct chain){ .path = path, .keep = &o->keep, .dir = -1, .lock = -1 };
+	*c = (struct chain){ .path = path, .options = o, .dir = -1, .lock = -1 };
 	/* On some network filesystems, a lock does not keep other machines out. */
 	random_uuid(uuid);
 	snprintf(c->part, sizeof(c->part), PART_PREFIX "%s", format_uuid(uuid, unique));
@@ -305,11 +305,11 @@ int chain_write(struct chain *c, struct frozen *from, const struct image_request
 	if (c->why_full[0])
 		fprintf(stderr, "This backup is full, because %s.\n", c->why_full);
 	ret = write_files(c, from, req, &out);
-	if (!ret || !c->keep->text || (out.error != ENOSPC && out.error != EDQUOT))
+	if (!ret || !c->options->keep.text || (out.error != ENOSPC && out.error != EDQUOT))
 		return ret;
 	sink_abandon_file(&out);
 	chain_discard(c);
-	if (!prune_for_room(c->path, from->find.super.uuid, c->keep))
+	if (!prune_for_room(c->options, from->find.super.uuid))
 		return ret;
 	fputs("That has made room, so the backup begins again.\n", stderr);
 	return write_files(c, from, req, &out);

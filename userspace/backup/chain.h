@@ -16,7 +16,7 @@
 
 /**
  * struct chain - a directory that is locked for the next backup
- * @keep: what has to stay if room is short
+ * @options: they say what has to stay if room is short
  * @dir, @lock: file descriptors
  * @note: the path of this machine's note about the directory
  * @newest: the label of its newest file, or zeros.  Its time is 0 if the file does not count
@@ -29,7 +29,7 @@
  */
 struct chain {
 	const char *path;
-	const struct retention *keep;
+	const struct backup_options *options;
 	int dir;
 	int lock;
 	char note[NOTE_PATH];

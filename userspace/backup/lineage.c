@@ -43,7 +43,7 @@ u32 *lineage_find(const struct inventory *inv, const char *uuid, const char *bef
 				rollbacks[b - inv->backup] = min(rollbacks[b - inv->backup], nr);
 		if (!nr && before)
 			strcpy(now, before);
-		else if (!read_note(inv->path, FORMAT("%s", now), now))
+		else if (!before || !read_note(inv->path, FORMAT("%s", now), now))
 			break;
 	}
 	return rollbacks;

@@ -16,7 +16,8 @@ void lineage_note(const char *path, const char *uuid, const char *before);
 
 /*
  * Return an array that the caller frees.  For each backup in @inv, it has the number of rollbacks
- * between that backup and the volume @uuid, or UNRELATED.  @before: NULL, or what is to be noted
+ * between that backup and the volume @uuid, or UNRELATED.  @before: what @uuid has replaced.
+ * If that is NULL, as for the backup of one volume, no note counts.
  */
 u32 *lineage_find(const struct inventory *inv, const char *uuid, const char *before);
 

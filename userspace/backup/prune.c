@@ -17,7 +17,7 @@
 
 /**
  * struct pruning - one pass through a directory
- * @before: see struct backup_options; only a dry run needs it
+ * @before: see struct backup_options
  * @rollbacks: see lineage_find()
  * @named: by age, for each of @inv->backup: the retention names it
  * @first, @last: the files of the old chain that is being judged
@@ -258,27 +258,27 @@ static int prune(struct pruning *p)
 	return ret;
 }
 
-int prune_chains(const char *path, const char *newest_file, const struct retention *keep)
+int prune_chains(const struct backup_options *o, const char *newest_file)
 {
 	struct inventory inv __inventory_close = { };
-	struct pruning p = { .inv = &inv, .keep = keep };
-	int ret = inventory_open(&inv, path);
+	struct pruning p = { .inv = &inv, .keep = &o->keep, .before = o->before };
+	int ret = inventory_open(&inv, o->dir);
 
 	if (ret)
 		return ret;
 	p.newest = inventory_find(&inv, newest_file);
 	if (!p.newest || backup_obstacle(p.newest))
 		return fail(REFUSED(DAMAGED), "%s/%s cannot be restored, so --keep deletes nothing; see "
-			    "'raftblk backups'", path, newest_file);
+			    "'raftblk backups'", o->dir, newest_file);
 	return p.newest->label.lost_sectors ? EXIT_OK : prune(&p);
 }
 
-bool prune_for_room(const char *path, const u8 *uuid, const struct retention *keep)
+bool prune_for_room(const struct backup_options *o, const u8 *uuid)
 {
 	struct inventory inv __inventory_close = { };
-	struct pruning p = { .inv = &inv, .keep = keep };
+	struct pruning p = { .inv = &inv, .keep = &o->keep, .before = o->before };
 
-	if (inventory_open(&inv, path))
+	if (inventory_open(&inv, o->dir))
 		return false;
 	inventory_for_each(b, &inv)
 		if (!backup_obstacle(b) && !b->label.lost_sectors &&

@@ -6,17 +6,17 @@
 #include "options.h"
 
 /*
- * Delete the backups in the directory @path that @keep does not need.  The caller has just written
+ * Delete the backups in @o->dir that @o->keep does not need.  The caller has just written
  * @newest_file, and holds the lock.  It may be killed at any point.  Return EXIT_OK or an exit
  * code.
  */
-int prune_chains(const char *path, const char *newest_file, const struct retention *keep);
+int prune_chains(const struct backup_options *o, const char *newest_file);
 
 /*
  * The same before a backup of the volume @uuid, as of its last good one.  Later files stay, and so
  * does all that they need.  Return whether something was deleted, and nothing has failed.
  */
-bool prune_for_room(const char *path, const u8 *uuid, const struct retention *keep);
+bool prune_for_room(const struct backup_options *o, const u8 *uuid);
 
 /* Print what prune_chains() would delete after a backup of the volume @uuid at @time. */
 int prune_preview(const struct backup_options *o, const char *uuid, u64 time);

@@ -122,7 +122,7 @@ static int take_step(const struct worker *w, const struct request *r)
 		return open_chain(w);
 	if (r->step == STEP_PUBLISH)
 		return publish(r->before.generation);
-	return prune_chains(chain.path, chain.file, &w->options->keep);
+	return prune_chains(w->options, chain.file);
 }
 
 static void on_stop(int signal __attribute__((unused)))
