@@ -5,6 +5,7 @@ n1 begins with a blank disk, and has systemd.  n2 is converted under a writer.  
 checksums, and shows that the same change gives a wrong byte there.
 """
 
+import re
 import subprocess
 
 from rblab.oracle import Oracle
@@ -41,6 +42,17 @@ def follow(node, heading):
             type_on(node, command if node.system else without_systemd(node, command))
 
 
+def rot(node, blocks):
+    """Change these blocks wherever the disk has them: in the data, the log and the snapshots."""
+    disk = int(node.number == 2)
+    settle(node)
+    for block in blocks:
+        places = sectors_with(node, disk, bytes(block))
+        expect(f'{node.name} has the block', bool(places))
+        for sector in places:
+            flip(node, disk, sector)
+
+
 class Site:
     def __init__(self, lab):
         self.lab = lab
@@ -59,14 +71,7 @@ class Site:
                self.read(node, name) == self.volume.data[:DATA])
 
     def rot(self, node, *numbers):
-        """Change these blocks wherever the disk has them: in the data, the log and the snapshots."""
-        disk = int(node is self.n2)
-        settle(node)
-        for number in numbers:
-            places = sectors_with(node, disk, self.block(number))
-            expect(f'{node.name} has block {number}', bool(places))
-            for sector in places:
-                flip(node, disk, sector)
+        rot(node, map(self.block, numbers))
 
     def repairs(self):
         return [machine['repaired'] for machine in _pool.catalog(self.n3)['machines']]
@@ -181,19 +186,46 @@ def shared_data_rots(site):
     snapshot(n2, 'create', 'db@before')
     site.rot(n2, 200)
     site.is_right(n2)
+    lab.wait(lambda: site.repairs()[1] == 21, 60, 'the repair to be counted', every=2)
+    expect('lost blocks', n2.status(DB)['lost_blocks'], 0)
     backup_is_not_wrong(site, n2)
     clone(n2, 'twin', 'db@before')
     site.is_right(n2, 'twin')
     n2.raftblk('delete', f'{POOL}/twin', '--yes', timeout=300)
 
-    lab.say('a write beside it stops the copy, and the pool builds that again')
-    site.volume.write(201 * BLOCK, BLOCK)
+    lab.say('a write beside such a block stops the copy, and the pool builds that again')
+    site.rot(n2, 400)
+    site.volume.write(401 * BLOCK, BLOCK)
     lab.wait(lambda: 'began a new copy in place of the old one' in _pool.tend_log(n2), 200,
              'a new copy', every=3)
     _pool.await_ok(lab, n2)
     site.is_right(n2)
     expect('blocks that differ', site.verify()['differ'], 0)
     expect('the repairs of the old copy still count', site.repairs()[1] >= 20)
+
+
+def one_of_two_rots(site):
+    lab, n2, n3 = site.lab, site.n2, site.n3
+    lab.say('with two copies, the pool keeps the stopped one, and the advice replaces it')
+    _pool.create(n3, 'pair', *_pool.SMALL, '--copies', '2', '--on', 'n2,n3')
+    _pool.await_whole(lab, n3, 2)
+    pair = Volume(n3, _pool.attach(n3, 'pair'), 8 * MIB)
+    pair.random.seed(2)
+    pair.write(0, DATA)
+    site.read(n2, 'pair')
+    n2.raftblk('detach', f'{POOL}/pair', timeout=120)
+    snapshot(n3, 'create', 'pair@gone')
+    snapshot(n3, 'delete', 'pair@gone')
+    rot(n2, [pair.data[:BLOCK]])
+    pair.write(BLOCK, BLOCK)
+    _pool.await_said(lab, n3, 'copies=1')
+    expect('tend has not begun a new copy', 'pair: began a new copy in' not in _pool.tend_log(n2))
+    said = ' '.join(type_on(n3, f'raftblk status {POOL}', check=False).out.split())
+    for command in re.findall(f"'(raftblk set {POOL}/pair copies=.)'", said)[:2]:
+        type_on(n3, f'{command} --yes')
+    _pool.await_whole(lab, n3, 2)
+    expect('the data', site.read(n2, 'pair') == pair.data[:DATA])
+    n3.raftblk('delete', f'{POOL}/pair', '--detach', '--yes', timeout=300)
 
 
 def log_rots(site):
@@ -238,6 +270,7 @@ def run(lab):
     site = Site(lab)
     site.volume = Volume(site.n3, _pool.attach(site.n3, 'db'), 8 * MIB)
     site.volume.write(0, DATA)
-    for step in convert, reboot, count_cost, data_rots, shared_data_rots, log_rots, metadata_rots:
+    for step in (convert, reboot, data_rots, shared_data_rots, one_of_two_rots, log_rots,
+                 count_cost, metadata_rots):
         step(site)
     lab.kill()

@@ -15,6 +15,7 @@
 #include "../../disk/super.h"
 #include "../../lib/error.h"
 #include "../../lib/random.h"
+#include "../../lib/text.h"
 #include "../../module/command.h"
 #include "../../module/features.h"
 #include "../../module/observe.h"
@@ -458,16 +459,25 @@ static int check_super(const struct pool *p, const struct lv *lv, int *refusal)
 	return fail(REFUSED(DAMAGED), "%s " SUPERS_LOST_TEXT, lv->path);
 }
 
-/* The copy is down.  @stopped: what it was before, or NULL */
-static int check_sectors(const struct nl_volume *stopped, const struct lv *lv, int *refusal)
+/*
+ * The copy is down.  @stopped: what it was before, or NULL.  It has all other blocks, and a single
+ * other copy may have a bad sector that nobody has read.  So only two other copies make it useless.
+ */
+static int check_sectors(const struct pool *p, const struct nl_volume *stopped, const struct lv *lv,
+			 int *refusal)
 {
-	if (!stopped || !stopped->has.failed_write ||
+	const struct pool_volume *v = catalog_volume(p->catalog, lv->uuid);
+
+	if (!v || !stopped || !stopped->has.failed_write ||
 	    !bad_sector_is_beside(lv->path, stopped->failed_write))
 		return EXIT_OK;
-	*refusal = -EILSEQ;
-	return fail(REFUSED(DAMAGED), "%s has stopped, because a write has failed beside a bad sector. The pool "
-		    "builds it again if the other copies work. If there are none, delete the volume's "
-		    "snapshots, which share that sector", lv->path);
+	if (v->copies > 2)
+		*refusal = -EILSEQ;
+	return fail(REFUSED(DAMAGED), "%s has stopped, because a write has failed beside a bad sector. %s",
+		    lv->path, v->copies > 2 ? "The pool builds it again if the other copies work" :
+		    v->copies < 2 ? "Restore a backup" :
+		    FORMAT("Run 'raftblk set %s/%s copies=1', which first reads the other copy, and then "
+			   "'raftblk set %s/%s copies=2'", p->name, v->name, p->name, v->name));
 }
 
 int copy_start(struct pool *p, const u8 *uuid, int *refusal)
@@ -482,7 +492,7 @@ int copy_start(struct pool *p, const u8 *uuid, int *refusal)
 	return copy_take_down(p, uuid, false) ?:
 	       (lv->active ? EXIT_OK : thin_activate(p->thin, lv)) ?:
 	       check_super(p, lv, refusal) ?: check_trust(p, lv, refusal) ?:
-	       check_sectors(stopped, lv, refusal) ?: member_up_pooled(p->nl, lv->path, refusal);
+	       check_sectors(p, stopped, lv, refusal) ?: member_up_pooled(p->nl, lv->path, refusal);
 }
 
 int copy_remove_lv(struct pool *p, const struct lv *lv, const char *ground)
