@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Users who move copies and change their number, and what must hold when they do. */
+#include "../../userspace/pool/plan/lost.h"
 #include "snapshots.h"
 
 #define COMMAND_MS	(7200 * SECOND)
@@ -202,11 +203,20 @@ static void check_done(const struct node *admin, const struct volume *v)
 		wrong("'%s' succeeds, but has not done that", admin->command.line);
 }
 
+/* The block has become readable, and the machine is about to report that. */
+static bool has_stale_loss(const struct node *n, const struct volume *v)
+{
+	const struct pool_volume *record = catalog_volume(&stored, v->uuid);
+
+	return n->runs && record && lost_on(&stored, record, n->id) &&
+	       !blocks_are_lost(&n->copy[v->nr]);
+}
+
 static bool is_misled(void)
 {
 	for_each_machine(n)
 		for_each_volume(v)
-			if (w.now < n->copy[v->nr].deposed_until)
+			if (w.now < n->copy[v->nr].deposed_until || has_stale_loss(n, v))
 				return true;
 	return false;
 }
