@@ -6,7 +6,6 @@
 #include "../lib/error.h"
 #include "../lib/text.h"
 #include "../pool/admin/admin.h"
-#include "../pool/plan/snapshot.h"
 #include "verbs.h"
 
 static int delete_pooled(struct target *t, const struct args *a)
@@ -19,7 +18,7 @@ static int delete_pooled(struct target *t, const struct args *a)
 
 	if (!ret && !a->opt[OPT_YES])
 		ret = confirm_if_terminal(FORMAT("This destroys all data of %s%s, on all machines.", t->typed,
-						 snapshot_of_volume(p->catalog, v.name) ?
+						 volume_has_snapshots(p->catalog, &v) ?
 						 " and of its snapshots" : ""), "volume", t->name);
 	ret = ret ?: pooled_delete(p, &v, force);
 	if (!ret)

@@ -21,6 +21,7 @@
 
 #define KEEP_MAX	1000
 #define EVERY_DEFAULT	3600	/* seconds */
+#define TIMER_SERIES	"auto"	/* as in raftblk-snapshot@.service.  A person takes another name */
 
 /* ---- list ---- */
 
@@ -260,12 +261,13 @@ static int create_for_pool(struct target *t, const struct args *a)
 	if (why)
 		return fail(EXIT_USAGE, "'%s': %s", a->pos[1], why);
 	strcpy(s.snap.name, series);
+	s.purpose.scheduled = !strcmp(series, TIMER_SERIES);
 	if (make_series(&s.snap) || parse_keep(a->opt[OPT_KEEP], KEEP_MAX, &s.purpose.keep) ||
 	    (a->opt[OPT_EVERY] && parse_every(a->opt[OPT_EVERY], &s.purpose.every)))
 		return EXIT_USAGE;
 	target_set_name(t, pool);
 	ret = target_open_pool(t) ?: pool_check_member(t->pool);
-	if (!ret && !s.dry_run)
+	if (!ret && s.purpose.scheduled && !s.dry_run)
 		ret = pool_sweep_expects(t->pool, a->opt[OPT_EXCEPT], BY_SNAPSHOT, s.purpose.every);
 	return ret ?: pool_sweep(t->pool, a->opt[OPT_EXCEPT], take_if_due, &s);
 }
@@ -352,7 +354,8 @@ const struct verb snapshot_verb = {
 	"\n"
 	"The unit raftblk-snapshot@$(systemd-escape POOL/NAME).timer takes one each hour, and\n"
 	"keeps 24. raftblk-snapshot@POOL.timer does so for each volume, and may run on all\n"
-	"machines.\n"
+	"machines. The snapshots of POOL@auto go with their volume; all others keep it from\n"
+	"being deleted.\n"
 	"\n"
 	"Example: raftblk snapshot create tank/db@monday tank/wal@monday",
 };

@@ -329,7 +329,7 @@ static void test_comparisons(void)
 	      v->compared == 20000 && !c.record[0].volume.compared,
 	      "the day of a volume's comparison is stored");
 	check(!memcmp(older, good.bytes, MANIFEST_AT), "where no earlier release looks");
-	bad.bytes[PROFILES_AT + offsetof(struct profile_table, compared[1])] ^= 1;
+	bad.bytes[PROFILES_AT + offsetof(struct profile_table, extra[1])] ^= 1;
 	check(!damaged_on(&bad) && !v->compared, "a damaged day is unknown");
 	begin(2, false);
 	v->compared = 20000;
@@ -337,6 +337,25 @@ static void test_comparisons(void)
 	v->uuid[15]++;
 	store_as_before(1);
 	check(!damaged_on(&good) && !v->compared, "the next volume in that record inherits none");
+}
+
+static void test_schedule(void)
+{
+	struct pool_snapshot *snap;
+
+	begin(1, true);
+	snap = &catalog_add(&c, RECORD_SNAPSHOT)->snapshot;
+	*snap = (struct pool_snapshot){ .volume = "v1", .name = "auto-1", .uuid = { 1 } };
+	replicate(blocks_write);
+	check(!damaged_on(&good) && !snap->scheduled, "a person's snapshot has no mark of the timer");
+	memcpy(older, good.bytes, MANIFEST_AT);
+	snap->scheduled = true;
+	check(!replicate(blocks_write) && !damaged_on(&good) && snap->scheduled &&
+	      !memcmp(older, good.bytes, MANIFEST_AT), "the mark is stored where 0.3 does not look");
+	snap->uuid[0]++;
+	store_as_before(1);
+	damaged_on(&good);
+	check(!snap->scheduled, "the next snapshot in that record inherits none");
 }
 
 /* @crc: what release 0.3 stores for this record */
@@ -491,6 +510,7 @@ void test_catalog(void)
 	test_former_id();
 	test_profiles();
 	test_comparisons();
+	test_schedule();
 	test_stored_bytes();
 	test_witness_place();
 	test_majority();

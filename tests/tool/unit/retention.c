@@ -123,17 +123,15 @@ static void test_doubts(void)
 
 static int order(s64 time, u32 last)
 {
-	static const struct sight s = {
-		.upgraded = true, .nr_machines = 1, .machine = { { .id = 1 } },
-	};
+	static const struct sight s = { .nr_machines = 1, .machine = { { .id = 1 } } };
 	struct pool_snapshot wish = {
 		.volume = "db", .name = "auto-new", .series = 4, .uuid = { [15] = 1 },
 		.time = time * 1000000000,
 	};
 
 	usual = c;
-	return order_snapshot(&usual, &s, &wish,
-			      (struct snapshot_purpose){ .keep.last = last, .every = HOUR });
+	return order_snapshot(&usual, &s, &wish, (struct snapshot_purpose){
+		.keep.last = last, .every = HOUR, .scheduled = true });
 }
 
 static void begin_with_volume(void)

@@ -45,7 +45,9 @@ static int enter_deletion(struct pool *p, void *arg)
 {
 	struct deletion *d = arg;
 	const struct pool_volume *v = d->v;
-	int err = order_delete(p->catalog, v->uuid, v->user, v->nr_users);
+	/* The timer may have begun another snapshot since the first order. */
+	int err = order_prepare_delete(p->catalog, v->uuid, v->user, v->nr_users) ?:
+		  order_delete(p->catalog, v->uuid, v->user, v->nr_users);
 
 	d->entered |= !err;
 	return refuse(p, v, err);
@@ -164,8 +166,12 @@ int pooled_delete(struct pool *p, struct pool_volume *v, bool force)
 		volume_user_remove(v, p->self);
 	}
 	ret = ret ?: fence_users(p, &d, force);
-	if (!ret && snapshot_of_volume(p->catalog, v->name))
+	if (!ret && volume_has_snapshots(p->catalog, v)) {
 		ret = store_change(p, prepare_deletion, v);
+		if (!ret)
+			fprintf(stderr, "%s/%s: the snapshots of the pool's timer are deleted\n", p->name,
+				v->name);
+	}
 	ret = ret ?: store_change(p, enter_deletion, &d);
 	if (ret)
 		lift_fences(p, &d);

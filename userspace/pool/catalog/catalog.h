@@ -291,7 +291,7 @@ struct pool_snapshot {
 	char volume[RAFTBLK_NAME_LEN];
 	char name[RAFTBLK_NAME_LEN];
 	u8 series;
-	u8 scheduled;
+	bool scheduled;
 	u8 state;
 	u8 uuid[16];
 	u8 group[16];
@@ -379,15 +379,16 @@ void record_decode(struct record *r, const u8 *pool, const void *bytes);
 bool record_encode(const struct record *r, const u8 *pool, void *bytes);
 
 /*
- * The machines' profiles as they are stored.  @compared has an entry for each record, because a
- * client of release 0.3 could not attach a volume whose record had that field.
+ * The machines' profiles as they are stored.  @extra has one more field for each record: a volume's
+ * @compared, or a snapshot's @scheduled.  A client of release 0.3 would take a longer record for
+ * damaged.
  */
 struct profile_table {
 	u8 slot[16][PROFILE_BYTES];
-	__le32 compared[CATALOG_RECORDS];
+	__le32 extra[CATALOG_RECORDS];
 };
 
-/* Fill in the profile of each machine in @c that has a whole one, and each volume's comparison. */
+/* Fill in the profile of each machine in @c that has a whole one, and the extra fields. */
 void profiles_decode(struct catalog *c, const u8 *pool, const struct profile_table *stored);
 
 /* Write to @next what is to be stored.  Return true if that differs from @stored. */

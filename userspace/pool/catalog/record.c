@@ -269,7 +269,6 @@ static void code_snapshot(struct codec *c, struct pool_snapshot *s)
 	code_le32(c, &s->block_size);
 	code_le32(c, &s->extent);
 	code_takers(c, s);
-	code_u8(c, &s->scheduled, true);
 }
 
 /* The number of copies is in what is the tail for 0.4. */
@@ -412,14 +411,37 @@ static __le32 comparison_encode(const struct pool_volume *v, u16 day)
 	return cpu_to_le32(raftblk_crc(bytes, sizeof(bytes)) << 16 | day);
 }
 
-void profiles_decode(struct catalog *c, const u8 *pool, const struct profile_table *stored)
+/* Never 0.  A mark that an earlier snapshot has left in that place does not fit. */
+static __le32 schedule_encode(const struct pool_snapshot *s)
+{
+	return cpu_to_le32(raftblk_crc(s->uuid, sizeof(s->uuid)) | 1);
+}
+
+static void extras_decode(struct catalog *c, const __le32 *extra)
 {
 	catalog_for_each(r, c, RECORD_VOLUME) {
-		__le32 entry = stored->compared[r - c->record];
+		__le32 entry = extra[r - c->record];
 		u16 day = le32_to_cpu(entry);
 
 		r->volume.compared = entry == comparison_encode(&r->volume, day) ? day : 0;
 	}
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		r->snapshot.scheduled = extra[r - c->record] == schedule_encode(&r->snapshot);
+}
+
+static void extras_encode(const struct catalog *c, __le32 *extra)
+{
+	catalog_for_each(r, c, RECORD_VOLUME)
+		if (r->volume.compared)
+			extra[r - c->record] = comparison_encode(&r->volume, r->volume.compared);
+	catalog_for_each(r, c, RECORD_SNAPSHOT)
+		if (r->snapshot.scheduled)
+			extra[r - c->record] = schedule_encode(&r->snapshot);
+}
+
+void profiles_decode(struct catalog *c, const u8 *pool, const struct profile_table *stored)
+{
+	extras_decode(c, stored->extra);
 	for (u32 i = 0; i < ARRAY_SIZE(stored->slot); i++) {
 		struct disk_profile d;
 		struct pool_machine *m = profile_load(c, pool, stored->slot[i], &d);
@@ -453,9 +475,6 @@ bool profiles_encode(const struct catalog *c, const u8 *pool, const struct profi
 		owner[slot] = &r->machine;
 		profile_store(&r->machine, pool, next->slot[slot]);
 	}
-	catalog_for_each(r, c, RECORD_VOLUME)
-		if (r->volume.compared)
-			next->compared[r - c->record] =
-				comparison_encode(&r->volume, r->volume.compared);
+	extras_encode(c, next->extra);
 	return memcmp(next, stored, sizeof(*next));
 }

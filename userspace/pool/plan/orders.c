@@ -300,7 +300,7 @@ int order_resize(struct catalog *c, const u8 *uuid, u64 size)
 }
 
 /* A rollback that cannot finish keeps its snapshot from being deleted, so it goes first. */
-static bool has_snapshots(const struct catalog *c, const struct pool_volume *v)
+bool volume_has_snapshots(const struct catalog *c, const struct pool_volume *v)
 {
 	return v->state == VOLUME_READY && snapshot_of_volume(c, v->name);
 }
@@ -310,7 +310,7 @@ int order_prepare_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u
 	const struct pool_volume *v = catalog_volume(c, uuid);
 	int err;
 
-	if (!v || !has_snapshots(c, v))
+	if (!v || !volume_has_snapshots(c, v))
 		return 0;
 	err = snapshots_keep_volume(c, v) ? -ENOTEMPTY : has_other_user(v, fenced, nr) ? -EBUSY : 0;
 	if (!err)
@@ -324,7 +324,7 @@ int order_delete(struct catalog *c, const u8 *uuid, const u32 *fenced, u32 nr)
 
 	if (!v || v->state == VOLUME_DELETED)
 		return 0;
-	if (has_snapshots(c, v))
+	if (volume_has_snapshots(c, v))
 		return -ENOTEMPTY;
 	if (has_other_user(v, fenced, nr))
 		return -EBUSY;

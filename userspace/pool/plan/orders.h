@@ -92,6 +92,8 @@ int order_attach(struct catalog *c, const u8 *uuid, u32 user);
 /* -ENOENT, -EAGAIN: as above; -ERANGE: it would shrink; -EFBIG: see volume_limit() */
 int order_resize(struct catalog *c, const u8 *uuid, u64 size);
 
+bool volume_has_snapshots(const struct catalog *c, const struct pool_volume *v);
+
 /*
  * The first order deletes the snapshots that go with the volume.  Store that before the second
  * order, so that no snapshot outlives its volume if a change is torn.

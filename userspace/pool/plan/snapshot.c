@@ -268,8 +268,7 @@ int order_snapshot(struct catalog *c, const struct sight *s, const struct pool_s
 		return -EEXIST;
 	describe(&snap, v);
 	snap.state = SNAPSHOT_ASKED;
-	/* A machine of release 0.3 would take the record for damaged. */
-	snap.scheduled = purpose.every && s->upgraded;
+	snap.scheduled = purpose.scheduled;
 	snap.asker = s->self;
 	snap.serial = next_serial(c);
 	snap.nr_takers = 0;

@@ -41,13 +41,14 @@ enum unfit clone_unfit(const struct sight *s, const struct catalog *c, u32 machi
  * struct snapshot_purpose - what the command frees after the snapshot
  * @keep: the rest of its series; zeros without a series
  * @every: for a timer, in seconds: the series needs only one in each such period
+ * @scheduled: as in struct pool_snapshot
  * @rollback: the volume, whose blocks pass to the snapshot
  * @hidden: the command deletes the snapshot again, so the user is not told of it
  */
 struct snapshot_purpose {
 	struct retention keep;
 	u32 every;
-	bool rollback, hidden;
+	bool scheduled, rollback, hidden;
 };
 
 /* Does the series of @wish lack a snapshot in the period of its time?  Always, if @every is 0. */
