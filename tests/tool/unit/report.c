@@ -545,8 +545,39 @@ static void test_compared(void)
 	check(compared_after(999, true) == 999, "pool: a day from a wrong clock does not stay");
 }
 
+/* The witness was to move from n3, which is drained, to n4.  n4 has died before it has begun. */
+static void test_witness_stays(void)
+{
+	static struct memory memory;
+	struct sight *s;
+
+	begin(4);
+	s = r->pool.sight;
+	db->copies = 2;
+	volume_place(db, 3)->wanted = false;
+	volume_place_add(db, 4)->wanted = true;
+	catalog_note_witness(r->pool.catalog, 3);
+	catalog_note_witness(r->pool.catalog, 4);
+	machine(3)->drained = true;
+	s->knows_copies = true;
+	s->nr_copies = 1;
+	s->copy[0] = (struct sight_copy){ .state = COPY_UP, .leads = true, .group = { 3, {
+		{ 1, 1, 0, SEEN_GOOD }, { 2, 2, 0, SEEN_GOOD }, { 3, 3, 0, SEEN_GOOD, true } } } };
+	memcpy(s->copy[0].uuid, db->uuid, sizeof(db->uuid));
+	for (u64 minute = 1; minute <= 60; minute++) {
+		s->now = minute * MINUTE;
+		goes_away(4, s->now);
+		memory_watch(&memory, s, r->pool.catalog);
+		catalog_revise(r->pool.catalog, s, &memory);
+		if (minute == 10)
+			check(volume_wants(db, 4), "pool: a witness's move waits for its new machine");
+	}
+	check(volume_wants(db, 3) && !volume_wants(db, 4), "pool: if that stays away, the old one stays");
+}
+
 void test_report(void)
 {
+	test_witness_stays();
 	test_repairs();
 	test_compared();
 	test_own_work();
