@@ -34,7 +34,9 @@ static bool has_kept_majority(const struct volume *v)
 		    !is_usable(node_of(m->machine), v))
 			continue;
 		left++;
-		has_data |= !m->witness && !group_is_past_witness(v, m);
+		/* two-servers.md: while one server is alone, only that one can lead. */
+		has_data |= !m->witness && !group_is_past_witness(v, m) &&
+			    (!v->alone || v->alone == m->id);
 	}
 	return 2 * left > voters && has_data;
 }
