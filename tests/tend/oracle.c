@@ -320,7 +320,7 @@ void oracle_exit(const struct process *p, int code)
 	if (code == EXIT_USAGE)
 		wrong("'%s' is no command", p->line);
 	if (code && strstr(p->line, "member remove") && or_zero(p->drained, in_pool) &&
-	    !p->named_undrain)
+	    is_drained(&stored, p->drained->id) && !p->named_undrain)
 		wrong("'%s' fails, and does not say that the machine stays drained", p->line);
 	count.name_taken += code && kind == CREATE && fail_cause(code) == RAFTBLK_REFUSAL_EXISTS;
 	count.rollbacks_stale += code && kind == ROLL_BACK && strstr(fail_last, "just now");
