@@ -164,7 +164,7 @@ def in_parts(name, target, seeds):
 def on_stock_kernel(name):
     """The 20 seeds of pool_faults take hours, so they run in parts too."""
     whole = scenario('vm', name, after='cross' if 'arm64' in Scenario(name).settings['LAB'] else '')
-    if name not in ('pool_faults', 'pool_faults_witness'):
+    if name not in ('pool_faults', 'pool_faults_witness', 'pool_faults_checksums'):
         return [whole]
     return [replace(whole, name=f'{whole.name}/{first}',
                     command=f'SEEDS={first}..{first + 1} {whole.command}')

@@ -3,6 +3,7 @@
 
 import re
 
+import _integrity
 import _lost_root
 import _pool
 from _common import each, expect
@@ -110,6 +111,9 @@ class Admin:
         one = self.site.state.one
         text = ' '.join(text.split())
         for pattern, act in (
+                ('the pool is not up|Input/output error|Manual repair required|a new root|'
+                 f'the thin pool of {node.name} has failed|{node.name} .{{0,25}}has no thin pool',
+                 self._replace_rotten_disk),
                 (r'(lvm pvck --repair .*?) and then', self._repair_group),
                 ('gives this machine a new root', self._replace_root),
                 (f'the thin pool of {node.name} has failed|Manual repair required',
@@ -133,6 +137,21 @@ class Admin:
         self.r.end_writers()
         if self.r.job:
             self.r.job.failure()
+
+    def _replace_rotten_disk(self, node, _):
+        """checksums.md, for a changed byte in the metadata"""
+        if not self.site.checked or node is not self.site.rotting or node in self._repaired or \
+                'device-mapper: integrity' not in node.console():
+            return False
+        self._repaired.add(node)
+        self._unmount()
+        self.site.keep_system(node)
+        self.r.cut([node])
+        self.site.boot(node, with_disk=False)
+        _integrity.begin_blank(node, node.device)
+        self.site.state.spoiled.add(node.number)
+        self._replace_root(node, None)
+        return True
 
     def _repair_group(self, node, found):
         self.type(node, found[1])

@@ -7,6 +7,7 @@ import json
 import shutil
 import subprocess
 
+import _integrity
 import _pool
 from _common import each, expect
 from _faults_record import LARGE, LOG, SIZE, Record
@@ -73,10 +74,13 @@ def copy_disk(source, target):
 class Site:
     """nodes: the three machines of the pool.  spares: the others, which are off between faults
     servers: those of the three that keep data.  With witness, n3 is none
+    checked: the three have dm-integrity below their volume groups
+    rotting: the machine whose bits may flip
     """
 
-    def __init__(self, lab, witness):
+    def __init__(self, lab, witness, checked=False):
         self.lab = lab
+        self.checked, self.rotting = checked, None
         self.nodes, self.spares = lab.nodes[:3], lab.nodes[3:]
         self.witness = lab.node(3) if witness else None
         self.servers = [node for node in self.nodes if node is not self.witness]
@@ -94,17 +98,36 @@ class Site:
         for node in self.spares:
             node.kill()
         n1, n2 = self.nodes[:2]
-        _pool.form(self.lab, [node.number for node in self.servers], size='112M')
-        each(self.servers, lambda node: node.run(f'lvm pvresize {node.device}', timeout=120))
+        if self.checked:
+            each(self.nodes, self._add_checksums)
+        _pool.form(self.lab, [node.number for node in self.servers], size='112M',
+                   disks=[self.volume_disk(n1)])
+        each(self.servers,
+             lambda node: node.run(['lvm', 'pvresize', self.volume_disk(node)], timeout=120))
         if self.witness:
             _pool.add_witness(self.witness, n1)
         _pool.create(n1, 'db', *SIZES)
         self.state.db = Volume('db', Record())
         self.attach(self.state.db, self.servers)
-        self.make_one(n2)
+        home = self.make_one(n2).home
+        self.rotting = next(node for node in self.servers if node.number != home)
         for volume in self.state.volumes():
             self.fill_log(volume, n2)
             self.judge(volume, n2)
+
+    def volume_disk(self, node):
+        return _integrity.CHECKED if self.checked else node.device
+
+    def _add_checksums(self, node):
+        _integrity.install(node)
+        node.run(f'DM_DISABLE_UDEV=1 integritysetup --batch-mode format {node.device}', timeout=300)
+        self._open_checksums(node)
+
+    @staticmethod
+    def _open_checksums(node):
+        """As the boot does.  It fails if the superblock has rotted."""
+        node.run(f'DM_DISABLE_UDEV=1 integritysetup open {node.device} checked', check=False,
+                 timeout=120)
 
     def keep_system(self, node):
         self._system[node] = node.run(f'cd / && mkdir -p {SYSTEM} && tar -c {SYSTEM}').raw
@@ -113,8 +136,12 @@ class Site:
         """Call keep_system() first."""
         self.lab.kill(*(node.number for node in nodes), keep=keep)
 
-    def boot(self, node):
+    def boot(self, node, with_disk=True):
         node.start()
+        if self.checked:
+            _integrity.install(node)
+        if self.checked and with_disk:
+            self._open_checksums(node)
         if node is self.witness:
             node.load()
         else:

@@ -4,9 +4,11 @@
 import re
 
 from _lvm import read_sector, write_sector
+from _page import commands, type_on
 
+PAGE = 'checksums.md'
 CHECKED = '/dev/mapper/checked'
-SAYS = (r'^device-mapper: integrity: .*Checksum failed', r'^integrity_metadata: \d+ callbacks',
+SAYS = (r'^device-mapper: integrity: ', r'^integrity_metadata: \d+ callbacks',
         r'^raftblk\d+ \((?!.*(inconsistent|error 117))', r'I/O error,? (on )?dev ',
         r'^device-mapper: (thin|btree|block manager|space map)')
 
@@ -16,6 +18,17 @@ def without_systemd(node, command):
     if 'systemctl' in command:
         command = 'integritysetup open $(cut -d" " -f2 /etc/integritytab) checked'
     return f'export DM_DISABLE_UDEV=1; {command}' if not node.system else command
+
+
+def install(node):
+    node.push_program('/usr/sbin/integritysetup')
+    node.run('modprobe dm_integrity && modprobe dm_mirror')
+
+
+def begin_blank(node, disk):
+    """Type the page on a machine without systemd.  Its volume group comes last."""
+    for _, command in commands('From a blank disk', PAGE)[1:]:
+        type_on(node, without_systemd(node, command.replace('/dev/vdb', disk)))
 
 
 def settle(node):

@@ -19,13 +19,13 @@ REMOVED_SAYS = (r'^raftblk.*: this copy is no longer needed; ',
 def make_groups(nodes, disks=(), size=None):
     """Load the module, and make the volume group: of the first disk, or of those given.
 
-    size: use only so much of the first disk
+    size: use only so much of the first of them
     """
     def make(node):
         node.load()
         if size:
-            node.run(['lvm', 'pvcreate', '--yes', '--setphysicalvolumesize', size, node.device],
-                     timeout=120)
+            node.run(['lvm', 'pvcreate', '--yes', '--setphysicalvolumesize', size,
+                      disks[0] if disks else node.device], timeout=120)
         node.run(['lvm', 'vgcreate', '--physicalextentsize', '1M', GROUP,
                   *(disks or [node.device])], timeout=120)
     each(nodes, make)

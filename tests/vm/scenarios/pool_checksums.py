@@ -2,7 +2,7 @@
 """checksums.md, word for word.  A changed byte reaches no program, copy, clone or backup.
 
 n1 begins with a blank disk, and has systemd.  n2 is converted under a writer.  n3 stays without
-checksums, and shows that the same change gives a wrong byte there.
+checksums, and shows that the same change gives a wrong byte there.  n4 is a witness.
 """
 
 import re
@@ -14,7 +14,7 @@ import _integrity
 import _lost_root
 import _pool
 from _common import expect
-from _integrity import CHECKED, flip, sectors_with, settle, without_systemd
+from _integrity import CHECKED, PAGE, flip, sectors_with, settle, without_systemd
 from _lvm import read_sector
 from _page import commands, type_on
 from _pool import POOL
@@ -22,13 +22,12 @@ from _shards import GROUP
 from _snapshots import clone, snapshot
 from backup import MIB, Volume
 
-LAB = {'nodes': 3, 'disk': '112M', 'extra_disks': {'b': '120M'}, 'systemd': [1], 'slow': 3,
+LAB = {'nodes': 4, 'disk': '112M', 'extra_disks': {'b': '120M'}, 'systemd': [1], 'slow': 3,
        'mem': 384, 'modules': ['dm_integrity', 'dm_snapshot', 'dm_thin_pool'],
        'packages': ['cryptsetup-bin', 'lvm2', 'thin-provisioning-tools']}
 TIMEOUT = 3000
 LONG = True
 
-PAGE = 'checksums.md'
 BLOCK = 4096
 DATA = 2 * MIB      # the rest of the volume is the writer's
 DB = f'{POOL}/db'
@@ -56,7 +55,7 @@ def rot(node, blocks):
 class Site:
     def __init__(self, lab):
         self.lab = lab
-        self.n1, self.n2, self.n3 = lab
+        self.n1, self.n2, self.n3, _ = lab
         self.volume = None
 
     def block(self, number):
@@ -81,21 +80,17 @@ class Site:
         return self.n1.raftblk('verify', DB, '--repair', '--json', timeout=300)
 
 
-def add_integrity(node):
-    node.push_program('/usr/sbin/integritysetup')
-    node.run('modprobe dm_integrity && modprobe dm_mirror')
-
-
 def form(lab):
-    n1, n2, n3 = lab
+    n1, n2, n3, n4 = lab
     lab.allow(*_pool.SAYS, *_integrity.SAYS)
     n1.load()
     follow(n1, 'From a blank disk')
     n1.raftblk('create', POOL, '--pool', '--vg', GROUP, '--addr', n1.address, timeout=300)
     _pool.prepare(lab, [n2, n3])
-    add_integrity(n2)
+    _integrity.install(n2)
     for node in n2, n3:
         _pool.join(node, n1)
+    _pool.add_witness(n4, n1)
     _pool.create(n1, 'db')
     _pool.await_whole(lab, n1, 1)
 
@@ -109,8 +104,7 @@ def convert(site):
     writer.command.kill(15)
     expect('writes that have failed', writer.wait(120).errors, 0)
     oracle.verify(site.n2)
-    expect('the disks of n2', site.n2.run('lvm pvs --noheadings -o pv_name -S vg_name=vg').out.split(),
-           [CHECKED])
+    expect('the disks of n2', site.n2.run('lvm pvs --noheadings -o pv_name').out.split(), [CHECKED])
 
 
 def reboot(site):
@@ -208,7 +202,7 @@ def one_of_two_rots(site):
     lab, n2, n3 = site.lab, site.n2, site.n3
     lab.say('with two copies, the pool keeps the stopped one, and the advice replaces it')
     _pool.create(n3, 'pair', *_pool.SMALL, '--copies', '2', '--on', 'n2,n3')
-    _pool.await_whole(lab, n3, 2)
+    _pool.await_ok(lab, n3)
     pair = Volume(n3, _pool.attach(n3, 'pair'), 8 * MIB)
     pair.random.seed(2)
     pair.write(0, DATA)
@@ -255,9 +249,8 @@ def metadata_rots(site):
     n2.kill()
     n2.start()
     _pool.load(n2)
-    add_integrity(n2)
-    for _, command in commands('From a blank disk', PAGE)[1:]:
-        type_on(n2, without_systemd(n2, command))
+    _integrity.install(n2)
+    _integrity.begin_blank(n2, '/dev/vdb')
     join = _lost_root.invite(site.n1, n2, _lost_root.status_advice(lab, site.n1))
     type_on(n2, join)
     _pool.start_tend(n2)

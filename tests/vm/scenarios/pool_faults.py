@@ -16,7 +16,7 @@ volumes.
 
 The judgement follows guarantees.md, and leaves out what that page does not promise:
 
-- No sector of a volume's data is damaged, because only `verify` finds that.
+- Without checksums, no sector of a volume's data is damaged, because only `verify` finds that.
 - After a thin pool has failed, reads there are judged from when the copy has stopped.
 - The catalog changes between an older image and its return.
 - The tool may give up the volume with one copy, if its disk is set back, or if its thin pool, its
@@ -24,6 +24,9 @@ The judgement follows guarantees.md, and leaves out what that page does not prom
 
 In pool_faults_witness, n3 is only a witness, and the first volume has two copies.  The faults in
 ON_SERVERS hit a server, and the others any machine.
+
+In pool_faults_checksums, the disks have dm-integrity.  The faults are power cuts, and bits that
+flip anywhere on one machine's disk.  pool_faults_no_checksums shows that this fails without it.
 
 A replay draws the same faults, but the timing differs, so a race may need several runs.
 pool_faults_planted takes three guards out of the tool, and a seed has to show the harm of each.
@@ -45,7 +48,9 @@ from rblab import thin
 from rblab.console import Findings
 from rblab.scenario import in_a_line
 
+import _faults_rot
 import _faults_work
+import _integrity
 import _pool
 from _common import expect
 from _faults_kinds import KINDS, ON_SERVERS
@@ -63,12 +68,19 @@ VARIANTS = {
         'TITLE': 'Random faults below two servers and a witness give no wrong byte.',
         'LAB': {'nodes': 4},
         'ARGS': {'witness': True}},
+    'pool_faults_checksums': {
+        'TITLE': 'With dm-integrity, bits that flip on one disk give no wrong byte.',
+        'LAB': {'nodes': 3},
+        'DEBUG': False,
+        'ARGS': {'checked': True}},
 }
 
 # Faults make the module say much.  But it must not find its own state inconsistent.
 SAYS = (r'^raftblk\d+ \((?!.*(inconsistent|error 117))', r'I/O error,? (on )?dev ',
         r'^(timeout|critical space allocation) error, dev ',
         r'^raftblk: \S+: superblock [AB] .* was rewritten', thin.CRASH_SAYS)
+ROT = {'rot': _faults_rot.bits_flip}
+ROT_KINDS = ['rot'] * 3 + ['power-cut']
 
 
 def chosen_seeds(lab):
@@ -88,7 +100,8 @@ def chosen(variable, known):
 def replay(site, seed):
     given = ''.join(f' {name}={os.environ[name]}' for name in ('FAULTS', 'KINDS', 'WORK')
                     if name in os.environ)
-    return f'SEED={seed}{given} tests/vm/run pool_faults{"_witness" * bool(site.witness)}'
+    variant = '_witness' if site.witness else '_checksums' if site.checked else ''
+    return f'SEED={seed}{given} tests/vm/run pool_faults{variant}'
 
 
 def judge_snapshot(site):
@@ -112,7 +125,7 @@ def run_seed(site, seed, faults, kinds, work):
         kind = chance.choice(kinds)
         r = Round(site, chance, work, kind in ON_SERVERS)
         lab.say(f'seed {seed}, fault {number + 1}: {kind} on {r.victim.name}')
-        KINDS[kind](r)
+        {**KINDS, **ROT}[kind](r)
         r.finish()
         tally[kind] += 1
         if r.job:
@@ -133,9 +146,9 @@ def show_machines(lab):
             print(''.join(f'# {node.name}: {line}\n' for line in said.splitlines()), flush=True)
 
 
-def set_up(lab, witness=False):
-    lab.allow(*_pool.SAYS, *SAYS)
-    site = Site(lab, witness)
+def set_up(lab, witness=False, checked=False):
+    lab.allow(*_pool.SAYS, *SAYS, *_integrity.SAYS * checked)
+    site = Site(lab, witness, checked)
     site.form()
     for volume in site.state.volumes():
         _faults_work.back_up(site, lab.node(site.state.one.home), volume)()
@@ -143,10 +156,11 @@ def set_up(lab, witness=False):
     return site
 
 
-def run(lab, witness=False):
-    seeds, kinds = chosen_seeds(lab), chosen('KINDS', KINDS)
+def run(lab, witness=False, checked=False):
+    seeds = chosen_seeds(lab)
+    kinds = ROT_KINDS if checked else chosen('KINDS', KINDS)
     work = chosen('WORK', _faults_work.NAMES)
-    site = set_up(lab, witness)
+    site = set_up(lab, witness, checked)
     failed, total, known = {}, collections.Counter(), 0
     for seed in seeds:
         if seed != seeds[0]:
@@ -166,7 +180,7 @@ def run(lab, witness=False):
         total += tally
         lab.say(f'seed {seed} has passed')
     lab.say(f'{len(seeds) - len(failed)} seeds have passed, with '
-            f'{sum(total[kind] for kind in KINDS)} faults')
+            f'{sum(total[kind] for kind in set(kinds))} faults')
     for what, count in sorted(total.items()):
         lab.say(f'{count:5} {what}')
     if failed:

@@ -146,7 +146,8 @@ def timers_stop(lab):
 def rollback(lab):
     n1 = lab.node(1)
     lab.say('the backups from before a rollback count like others')
-    snapshot(n1, 'rollback', [name for name in listed(n1) if name.startswith('new@')][-1], '--force')
+    *_, newest = (name for name in listed(n1) if name.startswith('new@'))
+    snapshot(n1, 'rollback', newest, '--force')
     type_on(n1, f'raftblk backup {POOL} {DIR} --every 1d --keep 1 --except db')
     expect('the backups', n1.run(f'cd {DIR} && ls far/*.qcow2 new/*.qcow2').out.split(),
            ['far/0001.qcow2', 'new/0003.qcow2'])

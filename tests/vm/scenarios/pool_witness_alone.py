@@ -138,7 +138,7 @@ class Story:
         for node in here, self.lab.node(3):
             _pool.await_said(self.lab, node, f'only {here.name} has the writes since 20')
         expect('the cause', here.status(f'{POOL}/db')['cause'], 'alone')
-        expect('the first line', 'only one machine has the newest writes' in here.status(POOL)['why'])
+        expect('the first line', 'one machine has the newest writes' in here.status(POOL)['why'])
         mail = here.spawn(['raftblk', 'monitor', '--run', 'echo "mail: $RAFTBLK_WHY"'])
         self.lab.wait(lambda: f'mail: The writes of {POOL}/db: on one machine only' in mail.out, 60,
                       'the mail', every=1)

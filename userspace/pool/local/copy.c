@@ -23,6 +23,7 @@
 #include "../plan/chores.h"
 #include "../plan/orders.h"
 #include "../plan/room.h"
+#include "../plan/witness.h"
 #include "copy.h"
 #include "store.h"
 #include "suspect.h"
@@ -475,7 +476,7 @@ static int check_sectors(const struct pool *p, const struct nl_volume *stopped, 
 		*refusal = -EILSEQ;
 	return fail(REFUSED(DAMAGED), "%s has stopped, because a write has failed beside a bad sector. %s",
 		    lv->path, v->copies > 2 ? "The pool builds it again if the other copies work" :
-		    v->copies < 2 ? "Restore a backup" :
+		    !witness_wanted(v) ? "See " DOCUMENTS "/recovery-pool.md, or restore a backup" :
 		    FORMAT("Run 'raftblk set %s/%s copies=1', which first reads the other copy, and then "
 			   "'raftblk set %s/%s copies=2'", p->name, v->name, p->name, v->name));
 }
