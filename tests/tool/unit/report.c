@@ -545,6 +545,17 @@ static void test_compared(void)
 	check(compared_after(999, true) == 999, "pool: a day from a wrong clock does not stay");
 }
 
+static void test_witness_lacks_room(void)
+{
+	begin(3);
+	db->copies = 2;
+	db->log_bytes = 64 << 20;
+	*volume_place(db, 3) = (struct place){ 3, true, false, SEEN_BAD, .own = OWN_NONE };
+	catalog_note_witness(r->pool.catalog, 3);
+	says("a witness has lost its log, and has no room for another", "tank DEGRADED: ",
+	     "n3 has no room for its witness", "vgextend");
+}
+
 /* The witness was to move from n3, which is drained, to n4.  n4 has died before it has begun. */
 static void test_witness_stays(void)
 {
@@ -577,6 +588,7 @@ static void test_witness_stays(void)
 
 void test_report(void)
 {
+	test_witness_lacks_room();
 	test_witness_stays();
 	test_repairs();
 	test_compared();

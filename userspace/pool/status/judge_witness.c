@@ -47,7 +47,7 @@ static void judge_wanted(struct finding *f, const struct place *p, enum place_st
 		f->redundant |= !f->conditions.nr;
 		f->cause = min_t(enum raftblk_cause, f->cause, RAFTBLK_CAUSE_AWAY);
 		state(f, CONDITION_WITNESS_AWAY, .on = ON(p->machine));
-	} else if (!seen_votes(p->seen) && judge_unfit(f, p->machine)) {
+	} else if ((!seen_votes(p->seen) || state == PLACE_LOST) && judge_unfit(f, p->machine)) {
 		worsen(f, RAFTBLK_CAUSE_FEW_COPIES);
 	} else if (is_coming) {
 		worsen(f, RAFTBLK_CAUSE_CATCHING_UP);
