@@ -8,6 +8,7 @@
 #include "../../../userspace/lib/json.h"
 #include "../../../userspace/lib/random.h"
 #include "../../../userspace/module/volume.h"
+#include "../../../userspace/pool/admin/admin.h"
 #include "../../../userspace/pool/plan/choose.h"
 #include "../../../userspace/pool/plan/orders.h"
 #include "../../../userspace/pool/plan/revise.h"
@@ -556,6 +557,18 @@ static void test_witness_lacks_room(void)
 	     "n3 has no room for its witness", "vgextend");
 }
 
+static void test_copying(void)
+{
+	begin(4);
+	db->copies = 2;
+	*volume_place_add(db, 4) = (struct place){ 4, true, true, SEEN_ARRIVING, .own = OWN_WORKS };
+	catalog_note_witness(r->pool.catalog, 3);
+	volume_place(db, 1)->seen = SEEN_BAD;
+	check(pool_is_copying(&r->pool), "pool: a drain waits while a new copy has a source");
+	volume_place(db, 2)->seen = SEEN_BEHIND;
+	check(!pool_is_copying(&r->pool), "pool: but not while only the witness has all writes");
+}
+
 /* The witness was to move from n3, which is drained, to n4.  n4 has died before it has begun. */
 static void test_witness_stays(void)
 {
@@ -589,6 +602,7 @@ static void test_witness_stays(void)
 void test_report(void)
 {
 	test_witness_lacks_room();
+	test_copying();
 	test_witness_stays();
 	test_repairs();
 	test_compared();

@@ -46,11 +46,20 @@ static const struct place *find_seen(const struct pool_volume *v, enum seen seen
 	return NULL;
 }
 
+/* A witness can lead although no copy has all writes.  Then a new copy gets nothing. */
+static bool has_source(const struct pool *p, const struct pool_volume *v)
+{
+	volume_for_each_place(place, v)
+		if (place->seen == SEEN_GOOD)
+			return volume_is_led(p->sight, v);
+	return false;
+}
+
 bool pool_is_copying(const struct pool *p)
 {
 	catalog_for_each(r, p->catalog, RECORD_VOLUME)
 		if (r->volume.state == VOLUME_READY && find_seen(&r->volume, SEEN_ARRIVING) &&
-		    volume_is_led(p->sight, &r->volume))
+		    has_source(p, &r->volume))
 			return true;
 	return false;
 }
@@ -66,6 +75,8 @@ static void tell_stuck(const struct pool *p, const struct pool_volume *v, u32 ma
 	fprintf(stderr, "%s/%s: ", p->name, v->name);
 	if (!volume_is_led(p->sight, v)) {
 		fputs("it has no leader; start the machines that have its copies\n", stderr);
+	} else if (!has_source(p, v)) {
+		fprintf(stderr, "no copy that works has all writes; see 'raftblk status %s'\n", p->name);
 	} else if (find_seen(v, SEEN_WAITING)) {
 		fprintf(stderr, "its new copy is ready, but %s writes to it; unmount or close it there\n",
 			pool_host(p, machine));

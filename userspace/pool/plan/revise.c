@@ -230,12 +230,13 @@ static bool may_hide_witness(const struct catalog *c, const struct pool_volume *
 static u32 next_witness(const struct catalog *c, const struct sight *s, const struct pool_volume *v)
 {
 	const struct place *wanted = witness_wanted(v);
+	bool has_one = wanted && (seen_votes(wanted->seen) || sight_hears(s, wanted->machine));
 	u32 machine = witness_choose(s, c, v);
 
 	if (count_voting_copies(v) < 2 || may_hide_witness(c, v))
 		return 0;
 	volume_for_each_witness(p, v)
-		if (!machine && !(wanted && seen_votes(wanted->seen)) && place_is_good(s, p))
+		if (!machine && !has_one && place_is_good(s, p))
 			machine = p->machine;
 	return machine;
 }
