@@ -11,6 +11,7 @@
 #include "../../userspace/disk/identity.h"
 #include "../../userspace/disk/scan.h"
 #include "../../userspace/disk/ticket.h"
+#include "../../userspace/lib/kernels.h"
 #include "../../userspace/lib/systemd.h"
 #include "../../userspace/module/features.h"
 #include "../../userspace/module/hostnames.h"
@@ -37,6 +38,8 @@ REPLACE_BY(0, timer_settime, timer_t t, int flags, const struct itimerspec *to,
 REPLACE_BY(0, timer_delete, timer_t timer)
 
 REPLACE_BY((bool)true, systemd_start_tend, const char *name)
+REPLACE_BY((bool)false, kernels_lack_module, char advice[KERNELS_ADVICE])
+REPLACE_BY((const char *)NULL, service_state, const char *name)
 REPLACE_BY(NOTHING, service_restart, const char *name)
 REPLACE_BY(NOTHING, fstab_forget, const char *name)
 REPLACE_BY((bool)false, fstab_misses_pooled, const char *name, char *advice)

@@ -272,6 +272,7 @@ void final(void)
 	}
 	if (w.loses_blocks && !w.old_release)
 		blocks_final_verdict();
+	leaving_final(administrator());
 	for_each_volume(v) {
 		count.whole_at_end += v->was_ready && !v->deleted && !v->orphan;
 		count.witnesses_at_end += !v->deleted && v->group.nr > group_copies(v);

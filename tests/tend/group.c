@@ -63,7 +63,7 @@ static void member_delete(struct sight_group *g, u32 id)
 	memmove(m, m + 1, (g->member + --g->nr - m) * sizeof(*m));
 }
 
-static bool answers(const struct volume *v, const struct sight_member *m, const struct node *to)
+bool member_answers(const struct volume *v, const struct sight_member *m, const struct node *to)
 {
 	const struct replica *copy = member_copy(v, m);
 
@@ -94,7 +94,7 @@ static bool has_majority(const struct volume *v, const struct sight_group *g, co
 	u32 nr = 0;
 
 	for_each_member(m, g)
-		nr += seen_votes(m->seen) && answers(v, m, n);
+		nr += seen_votes(m->seen) && member_answers(v, m, n);
 	return 2 * nr > voters(g);
 }
 
@@ -114,7 +114,7 @@ bool group_waits_for_data(const struct volume *v)
 	if (!v->leader || !v->leader->witness)
 		return false;
 	for_each_member(m, &v->group)
-		if (!m->witness && seen_votes(m->seen) && answers(v, m, v->leader) &&
+		if (!m->witness && seen_votes(m->seen) && member_answers(v, m, v->leader) &&
 		    !is_out_of_reach(v, m))
 			return false;
 	return true;
@@ -124,8 +124,34 @@ static bool may_lead(const struct volume *v, const struct node *n)
 {
 	const struct sight_member *m = copy_member(v, n);
 
-	return m && seen_votes(m->seen) && answers(v, m, n) && has_majority(v, &v->group, n) &&
+	return m && seen_votes(m->seen) && member_answers(v, m, n) && has_majority(v, &v->group, n) &&
 	       (!v->alone || v->alone == m->id);
+}
+
+/* A witness that leads has to bring a copy up to date, and then hands over. */
+static bool could_serve(const struct volume *v, const struct node *leader)
+{
+	if (leader->copy[v->nr].index != v->index || !may_lead(v, leader))
+		return false;
+	for_each_member(m, &v->group)
+		if (!m->witness && seen_votes(m->seen) && member_answers(v, m, leader) &&
+		    !group_is_past_witness(v, m) && may_lead(v, node_of(m->machine)))
+			return true;
+	return false;
+}
+
+bool group_can_serve(struct volume *v, struct node *dead)
+{
+	enum copy_state state = dead ? dead->copy[v->nr].state : 0;
+	bool can = false;
+
+	if (dead)
+		dead->copy[v->nr].state = COPY_DOWN;
+	for_each_member(m, &v->group)
+		can = can || could_serve(v, node_of(m->machine));
+	if (dead)
+		dead->copy[v->nr].state = state;
+	return can;
 }
 
 void group_depose(struct volume *v, u64 ms)
@@ -174,7 +200,7 @@ static void replicate(struct volume *v)
 	u64 writes = v->leader->copy[v->nr].writes;
 
 	for_each_member(m, &v->group) {
-		if (!seen_votes(m->seen) || !answers(v, m, v->leader) || is_out_of_reach(v, m))
+		if (!seen_votes(m->seen) || !member_answers(v, m, v->leader) || is_out_of_reach(v, m))
 			continue;
 		member_copy(v, m)->index = v->index;
 		member_copy(v, m)->writes = writes;
@@ -218,7 +244,7 @@ static enum seen judge(struct volume *v, const struct sight_member *m)
 	struct replica *copy = member_copy(v, m);
 	bool votes = seen_votes(m->seen);
 
-	if (!answers(v, m, v->leader)) {
+	if (!member_answers(v, m, v->leader)) {
 		if (copy)
 			copy->ready_at = 0;
 		return votes ? SEEN_BAD : SEEN_SILENT;
@@ -263,7 +289,7 @@ static void tell_those_who_left(struct volume *v)
 		if (copy->state != COPY_UP || copy_member(v, n))
 			continue;
 		for_each_member(m, &v->group)
-			if (m->id < max(copy->next_id, copy->member) && answers(v, m, n))
+			if (m->id < max(copy->next_id, copy->member) && member_answers(v, m, n))
 				copy->state = COPY_LEFT;
 	}
 }
@@ -459,7 +485,7 @@ bool group_resize(struct volume *v, struct node *asker, u64 size)
 		return false;
 	for_each_member(m, &v->group)
 		if (!m->witness &&
-		    (!answers(v, m, v->leader) ||
+		    (!member_answers(v, m, v->leader) ||
 		     copy_room(member_copy(v, m)->lv->bytes, v->log_bytes, v->extent) < size))
 			return false;
 	count.resized++;
@@ -477,7 +503,7 @@ int group_upgrade(struct volume *v, struct node *asker, u32 *who)
 	if (v->upgraded)
 		return 0;
 	for_each_member(m, &v->group)
-		if (!answers(v, m, v->leader))
+		if (!member_answers(v, m, v->leader))
 			*who = m->id;
 	if (*who)
 		return -EHOSTDOWN;

@@ -44,6 +44,7 @@ static void each_second(void)
 	}
 	for_each_volume(v)
 		group_step(v);
+	leaving_check();
 	module_step();
 	room_step();
 }

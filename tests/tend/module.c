@@ -21,6 +21,11 @@ REPLACE(int, nl_open, struct nl *nl, bool quiet)
 	return EXIT_OK;
 }
 
+REPLACE(int, nl_open_any, struct nl *nl, bool quiet)
+{
+	return __wrap_nl_open(nl, quiet);
+}
+
 /* ---- the state ---- */
 
 static u64 features(bool upgraded)
@@ -36,6 +41,19 @@ static struct nl_member *add_member(struct nl_volume *vol, u32 id, bool votes)
 	m->self = id == vol->node_id;
 	m->flags = votes ? VOTER : 0;
 	return m;
+}
+
+/* Only 'down --dry-run' reads what a member knows of the others at first hand. */
+static bool asks_to_go(void)
+{
+	return current->intent.kind == ASK_TO_GO;
+}
+
+static void add_unheard(struct nl_member *m, u32 id)
+{
+	struct nl_number *number = field_append(m, unheard_ids, &spec_set_number);
+
+	number->value = id;
 }
 
 static void add_node(struct nl_volume *root, const struct node *self, const struct node *n)
@@ -54,6 +72,9 @@ static void add_node(struct nl_volume *root, const struct node *self, const stru
 		}
 		if (!reaches(self, n))
 			field_set(m, away, w.now - self->lost_at[n->nr]);
+		for_each_machine(other)
+			if (asks_to_go() && other->in_pool && !reaches(n, other))
+				add_unheard(m, other->id);
 	}
 }
 
@@ -102,6 +123,26 @@ static void describe_leader(struct nl_volume *vol, const struct volume *v,
 	}
 }
 
+static void describe_peers(struct nl_volume *vol, const struct volume *v, const struct node *n)
+{
+	for_each_member(seen, &v->group) {
+		struct nl_member *m = add_member(vol, seen->id, seen_votes(seen->seen));
+
+		m->flags |= seen->witness ? RAFTBLK_MEMBER_WITNESS : 0;
+		m->machine = seen->machine;
+		if (!member_answers(v, seen, n)) {
+			field_add(m, away);
+			continue;
+		}
+		if (member_copy(v, seen)->index != v->index)
+			m->troubles = RAFTBLK_TROUBLE_LATE;
+		m->incomplete = seen->seen == SEEN_BEHIND || seen->seen == SEEN_ARRIVING;
+		for_each_member(other, &v->group)
+			if (!member_answers(v, other, node_of(seen->machine)))
+				add_unheard(m, other->id);
+	}
+}
+
 /* Each member knows it, from its configuration or from the witness. */
 static void describe_alone(struct nl_volume *vol, const struct volume *v)
 {
@@ -134,7 +175,9 @@ static void describe_copy(struct nl_volume *vol, struct volume *v, const struct 
 	vol->quorum = vol->electing <= SECOND;
 	vol->commit = v->index;
 	vol->config_index = v->index + (w.now <= v->changed_at + SECOND / 2);
-	if (v->leader == n && group_is_led(v)) {
+	if (asks_to_go()) {
+		describe_peers(vol, v, n);
+	} else if (v->leader == n && group_is_led(v)) {
 		describe_leader(vol, v, &v->group);
 		vol->verify.running = v->verifier == n && v->verify_until;
 		vol->verify.has.ended = v->verifier == n && !v->verify_until;
@@ -155,6 +198,25 @@ static void describe_copy(struct nl_volume *vol, struct volume *v, const struct 
 	describe_alone(vol, v);
 }
 
+static void describe_client(struct nl_volume *vol, const struct volume *v, const struct node *n)
+{
+	field_set_text(vol, client_name, "client");
+	if (!asks_to_go())
+		return;
+	describe_peers(vol, v, n);
+	field_add(vol, electing);
+	vol->quorum = v->leader && reaches(n, v->leader);
+	for_each_member(seen, &v->group) {
+		struct nl_holder *h = field_append(vol, holders, &spec_set_holder);
+
+		h->id = seen->id;
+		h->flags = list_find(vol->members, id, seen->id)->flags;
+		h->connected = member_answers(v, seen, n);
+		h->leads = v->leader == node_of(seen->machine);
+		h->good = seen->seen == SEEN_GOOD;
+	}
+}
+
 static void add_volume(struct nl_volume **list, struct volume *v, const struct node *n, u32 minor)
 {
 	struct nl_volume *vol = spec_append(list, &spec_set_volume);
@@ -171,7 +233,7 @@ static void add_volume(struct nl_volume **list, struct volume *v, const struct n
 	if (minor == n->copy[v->nr].minor)
 		describe_copy(vol, v, n);
 	else
-		field_set_text(vol, client_name, "client");
+		describe_client(vol, v, n);
 }
 
 static void add_all(struct nl_volume **list, const struct node *n)

@@ -30,17 +30,32 @@ static bool linked(const struct node *a, const struct node *b)
 	       !(b->cut >> a->nr & 1);
 }
 
-/* A node can use the root if it reaches a machine that can lead it. */
-static void root_update(void)
+static u32 in_pool(void)
 {
-	u32 pool = 0, machines, leaders = 0;
+	u32 pool = 0;
 
 	for_each_node(n)
 		pool |= n->in_pool << n->nr;
-	machines = pool & ~(1 << MACHINES);
+	return pool;
+}
+
+u32 root_leaders(const struct node *dead)
+{
+	u32 machines = in_pool() & ~(1 << MACHINES), leaders = 0;
+	u32 left = machines & ~(dead ? 1 << dead->nr : 0);
+
 	for_each_machine(n)
-		if (2 * __builtin_popcount(n->reaches & machines) > __builtin_popcount(machines))
+		if (n != dead &&
+		    2 * __builtin_popcount(n->reaches & left) > __builtin_popcount(machines))
 			leaders |= 1 << n->nr;
+	return leaders;
+}
+
+/* A node can use the root if it reaches a machine that can lead it. */
+static void root_update(void)
+{
+	u32 pool = in_pool(), leaders = root_leaders(NULL);
+
 	for_each_node(n) {
 		n->has_root = n->reaches & leaders;
 		if (n->has_root || !n->knows)

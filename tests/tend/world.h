@@ -232,7 +232,7 @@ struct volume {
 
 enum verb_kind {
 	OTHER, CREATE, DELETE, DELETE_BY_FORCE, TAKE, DELETE_SNAPSHOT, GIVE_UP_SNAPSHOT, ROLL_BACK,
-	SET_COPIES, MOVE, BALANCE,
+	SET_COPIES, MOVE, BALANCE, ASK_TO_GO,
 };
 
 /**
@@ -497,7 +497,7 @@ static inline bool mishap(void)
 	X(blocks_missed) X(blocks_returned) X(moves_kept) X(removals_kept) X(blocks_given_up) \
 	X(copies_pinned) X(rebuilds_stopped) X(room_advised) X(images_given_up) X(dry_runs) \
 	X(verifies) X(blocks_found) X(busy_creates) X(images_accepted) X(differing_kept) \
-	X(copies_parked)
+	X(copies_parked) X(needed) X(may_go)
 
 /* The same for the seeds with witnesses, which need not move the counters above. */
 #define WITNESS_COUNTERS(X) \
@@ -521,6 +521,8 @@ struct raftblk_addr node_address(const struct node *n);
 void node_join(struct node *n, bool witness);
 void node_boot(struct node *n);
 void node_power_off(struct node *n, u64 until);
+/* A bit for each machine that could lead the root if @dead died.  That may be NULL. */
+u32 root_leaders(const struct node *dead);
 bool root_survives_without(const struct node *n);
 bool node_remove(struct node *n);
 
@@ -573,6 +575,8 @@ void root_rescue(void);
 struct replica *member_copy(const struct volume *v, const struct sight_member *m);
 const struct sight_member *copy_member(const struct volume *v, const struct node *n);
 bool copy_votes_alone(const struct volume *v, const struct node *n);
+/* Does the copy of @m run, and does @to reach it? */
+bool member_answers(const struct volume *v, const struct sight_member *m, const struct node *to);
 /* The members with data, whether they vote or not. */
 u32 group_copies(const struct volume *v);
 /* The machine of the member with data that has this number among those. */
@@ -587,6 +591,8 @@ bool group_is_led(struct volume *v);
 bool group_is_past_witness(const struct volume *v, const struct sight_member *m);
 /* Does a witness lead, and find no copy that it could hand over to? */
 bool group_waits_for_data(const struct volume *v);
+/* Could a copy lead with all writes, even if @dead died?  That may be NULL. */
+bool group_can_serve(struct volume *v, struct node *dead);
 bool group_can_ask(struct volume *v, const struct node *asker);
 /* Return the id that the next member will get, or 0.  A deposed leader may answer. */
 u32 group_list(struct volume *v, struct node *asker, struct sight_group *g);
@@ -742,6 +748,11 @@ void stall_tend(struct node *n);
 /* Run a move with --dry-run, and then without.  Both have to end alike. */
 int placement_move(struct node *admin, struct volume *v, u32 from, u32 to);
 void placement_final(struct node *admin);
+
+/* leaving.c */
+void leaving_check(void);
+/* The pool is well.  The whole command has to give the true answer. */
+void leaving_final(struct node *n);
 
 /* final.c */
 extern char complaint[100];
