@@ -136,7 +136,8 @@ static bool *find_named(const struct pruning *p)
 	nr = 0;
 	for (const struct backup *b = p->inv->backup; b <= p->newest; b++)
 		if (is_own(p, b))
-			named[b - p->inv->backup] = own[nr++].kept || has_older_data(p, p->newest, b);
+			named[b - p->inv->backup] = own[nr++].kept ||
+						    has_older_data(p, p->newest, b);
 	return named;
 }
 

@@ -116,7 +116,7 @@ static int guard_all(struct nl *nl, const char *name)
 	if (err)
 		return err == -ENOENT ? -ENODEV : 0;
 	list_for_each(vol, all) {
-		if (strcmp(vol->has.pool ? vol->pool : vol->name, name))
+		if (strcmp(volume_root_name(vol), name))
 			continue;
 		thin_guard_look(nl, vol);
 		found = 0;

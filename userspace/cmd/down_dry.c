@@ -40,10 +40,8 @@ static void object(struct objections *o, const char *name, const char *why)
 /* @name: of a volume or pool; NULL for all */
 static bool is_meant(const struct nl_volume *vol, const char *name)
 {
-	return !name || !strcmp(vol->has.pool ? vol->pool : vol->name, name);
+	return !name || !strcmp(volume_root_name(vol), name);
 }
-
-#define FULL_NAME(vol)	((vol)->has.pool ? FORMAT("%s/%s", (vol)->pool, (vol)->name) : (vol)->name)
 
 /* A volume without a member here does not need this machine.  But it may have stopped already. */
 static void ask_catalog(struct nl_volume *root, struct objections *o)
@@ -73,7 +71,7 @@ static int gather(struct nl *nl, const char *name, struct objections *o)
 		if (!is_meant(vol, name) || health_spares_self(vol))
 			continue;
 		status_complete(vol);
-		object(o, FULL_NAME(vol), vol->why);
+		object(o, FULL_NAME_TEXT(vol), vol->why);
 	}
 	list_for_each(vol, all)
 		if (!o->nr && vol->is_pool && is_meant(vol, name))
@@ -111,10 +109,10 @@ static void tell_users(struct nl *nl, const char *name)
 			continue;
 		status_complete(vol);
 		if (vol->has.service && !strcmp(vol->service, "runs"))
-			printf("%s: its service runs here, and would %s\n", FULL_NAME(vol),
+			printf("%s: its service runs here, and would %s\n", FULL_NAME_TEXT(vol),
 			       volume_lacks_standby(vol) ? "stop" : "move");
 		else if (vol->openers)
-			printf("%s: it is in use here\n", FULL_NAME(vol));
+			printf("%s: it is in use here\n", FULL_NAME_TEXT(vol));
 	}
 }
 

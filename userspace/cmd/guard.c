@@ -14,6 +14,7 @@
 #include "../lib/error.h"
 #include "../lib/kernels.h"
 #include "../lib/text.h"
+#include "../module/volume.h"
 #include "../service/fstab.h"
 #include "../view/health.h"
 #include "../view/status.h"
@@ -103,8 +104,8 @@ static int guard_look(const struct args *a, struct nl_volume *volumes)
 		if (!vol->bare)
 			warn_of_boot(vol);
 		if (health_needs_self(vol, missing))
-			text_add(why, sizeof(why), "%s%s%s%s would stop without this machine, because %s",
-				 why[0] ? "; " : "", vol->pool, vol->has.pool ? "/" : "", vol->name, missing);
+			text_add(why, sizeof(why), "%s%s would stop without this machine, because %s",
+				 why[0] ? "; " : "", FULL_NAME_TEXT(vol), missing);
 	}
 	if (!volumes)
 		exit(EXIT_OK);		/* the next 'up' starts it again */

@@ -9,6 +9,7 @@
 #include "../lib/text.h"
 #include "../module/nl.h"
 #include "../module/pooled.h"
+#include "../module/volume.h"
 #include "hint.h"
 #include "verbs.h"
 
@@ -158,7 +159,7 @@ static bool find_with_dashes(char name[PATH_MAX])
 	if (!nl_open(&nl, true))
 		nl_get_all(&nl, &all);
 	list_for_each(vol, all) {
-		const char *full = FORMAT("%s%s%s", vol->pool, vol->has.pool ? "/" : "", vol->name);
+		const char *full = FULL_NAME_TEXT(vol);
 
 		if (!strcmp(dashes_for_slashes(FORMAT("%s", full)), flat))
 			return strcmp(full, name) && strcpy(name, full);

@@ -57,7 +57,7 @@ static void tell_of_kernel(const struct nl_volume *vol, const char *command)
 	strcpy(told, advice);
 }
 
-/* As for the kernel, the state is unchanged.  While a trouble lasts, this tells of it once a day. */
+/* As for the kernel, the state is unchanged.  This tells once a day of a trouble that lasts. */
 static void remind(struct nl_volume *volumes, const char *command)
 {
 	static u64 quiet_until[REMINDERS];

@@ -40,13 +40,13 @@ static void add(struct reminder *found, u32 which, const struct nl_volume *root,
 }
 
 /* The copies in @all that belong to @root, which is a pool or a volume.  This needs no catalog. */
-static void find_backups(struct reminder *found, const struct nl_volume *root, struct nl_volume *all)
+static void find_backups(struct reminder *found, const struct nl_volume *root,
+			 struct nl_volume *all)
 {
 	list_for_each(vol, all) {
-		bool pooled = vol->has.pool && !vol->is_pool;
-		const char *name = pooled ? FORMAT("%s/%s", vol->pool, vol->name) : vol->name;
+		const char *name = FULL_NAME_TEXT(vol);
 
-		if (!member_is_client(vol) && !strcmp(pooled ? vol->pool : vol->name, root->name))
+		if (!member_is_client(vol) && !strcmp(volume_root_name(vol), root->name))
 			add(found, REMIND_BACKUPS, root, name,
 			    stamp_judge(name, vol->uuid, 0, time(NULL), boot_ms() / 1000).trouble);
 	}

@@ -5,7 +5,9 @@
 
 #include "../view/health.h"
 
-enum { REMIND_SNAPSHOTS, REMIND_BACKUPS, REMIND_COMPARISONS, REMIND_DISKS, REMIND_ALONE, REMINDERS };
+enum {
+	REMIND_SNAPSHOTS, REMIND_BACKUPS, REMIND_COMPARISONS, REMIND_DISKS, REMIND_ALONE, REMINDERS
+};
 
 /* @volume: the first volume or pool that has this trouble, or NULL */
 struct reminder {

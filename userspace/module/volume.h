@@ -7,7 +7,18 @@
 
 #include "../../kernel/core/format/config.h"
 #include "../lib/address.h"
+#include "../lib/text.h"
 #include "nl.h"
+
+/* "POOL/NAME" for a volume in a pool, else its name */
+#define FULL_NAME_TEXT(vol) \
+	((vol)->has.pool ? FORMAT("%s/%s", (vol)->pool, (vol)->name) : (vol)->name)
+
+/* The name for up, down and upgrade.  A volume in a pool goes with its pool. */
+static inline const char *volume_root_name(const struct nl_volume *vol)
+{
+	return vol->has.pool ? vol->pool : vol->name;
+}
 
 /* Get a volume, or an empty struct if it is not up.  The caller frees it. */
 struct nl_volume *volume_or_empty(struct nl *nl, const struct group *group);

@@ -131,10 +131,9 @@ static bool add_of_volume(char *text, const char *name, const struct view *v)
 	else if (!strcmp(name, "pool"))
 		add(text, "%s", vol->pool);
 	else if (!strcmp(name, "full"))
-		add(text, "%s%s%s", vol->pool, vol->has.pool ? "/" : "", vol->name);
-	/* The copies of a pool come up and go down with the pool. */
+		add(text, "%s", FULL_NAME_TEXT(vol));
 	else if (!strcmp(name, "name"))
-		add(text, "%s", vol->has.pool ? vol->pool : vol->name);
+		add(text, "%s", volume_root_name(vol));
 	else if (!strcmp(name, "self"))
 		add(text, "%" PRIu64, vol->node_id);
 	else if (!strcmp(name, "path"))

@@ -94,7 +94,8 @@ static void lower_bio_put(struct bio *bio)
 static void lower_bio_failed(struct raftblk_io *io, const struct bio *bio)
 {
 	raftblk_io_fail(io, blk_status_to_errno(bio->bi_status));
-	if (bio_op(bio) == REQ_OP_WRITE && bio->bi_iter.bi_size && io->dev == &io->copy->lower->main)
+	if (bio_op(bio) == REQ_OP_WRITE && bio->bi_iter.bi_size &&
+	    io->dev == &io->copy->lower->main)
 		atomic64_set(&io->copy->failed_write, 1 + bio->bi_iter.bi_sector);
 }
 

@@ -8,7 +8,8 @@
 #include "../local/pool.h"
 #include "admin.h"
 
-#define TIMER_PERIOD	(31 * DAY_SECONDS)	/* of raftblk-verify@.timer, which gives --if-leader */
+/* The period of raftblk-verify@.timer, which gives --if-leader */
+#define TIMER_PERIOD	(31 * DAY_SECONDS)
 
 static bool is_wanted(struct nl_volume *vol, const struct verify_request *q)
 {

@@ -44,7 +44,9 @@ static bool applies(const struct pool *p, const struct pool_volume *v, enum prot
 {
 	if (v->state != VOLUME_READY)
 		return false;
-	return kind == BY_BACKUP ? !!pool_copy_up(p, v->uuid) : kind == BY_SNAPSHOT || v->copies > 1;
+	if (kind == BY_BACKUP)
+		return pool_copy_up(p, v->uuid);
+	return kind == BY_SNAPSHOT || v->copies > 1;
 }
 
 struct stamp_verdict protection_judge(const struct pool *p, const struct pool_volume *v,
