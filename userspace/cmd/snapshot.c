@@ -354,8 +354,7 @@ const struct verb snapshot_verb = {
 	"\n"
 	"The unit raftblk-snapshot@$(systemd-escape POOL/NAME).timer takes one each hour, and\n"
 	"keeps 24. raftblk-snapshot@POOL.timer does so for each volume, and may run on all\n"
-	"machines. The snapshots of POOL@auto go with their volume; all others keep it from\n"
-	"being deleted.\n"
+	"machines. The snapshots of POOL@auto go with their volume.\n"
 	"\n"
 	"Example: raftblk snapshot create tank/db@monday tank/wal@monday",
 };
