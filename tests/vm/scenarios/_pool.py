@@ -82,9 +82,9 @@ def _prepare_with_systemd(node):
     node.run(f'vgcreate {GROUP} {node.device}', timeout=120)
 
 
-def join_with_systemd(node, member):
+def join_with_systemd(node, member, *options):
     _prepare_with_systemd(node)
-    _join(node, member)
+    _join(node, member, *options)
 
 
 def form_with_systemd(lab, first, *others):
