@@ -4,7 +4,8 @@
 import _pool
 from _common import expect
 from _page import follow, scaled
-from _pool import POOL, attach
+from _pool import attach
+from _shards import logical_volumes
 from _thin_faults import holds, write
 
 LAB = {'nodes': 4, 'disk': '256M', 'mem': 384, 'systemd': [3], 'slow': 2,
@@ -57,4 +58,4 @@ def run(lab):
     _pool.join(n4, n1)
     follow(lab, PAGE, 'Grow to three servers')
     expect('the voters', _pool.voters(n1, 'db'), [1, 2, 4])
-    n3.raftblk('down', POOL, timeout=120)
+    expect('the logical volumes of n3', logical_volumes(n3), {})
