@@ -41,7 +41,7 @@
 #define NO_QUORUM_MS	10000	/* without a majority, nothing can be written */
 #define STUCK_MS	60000	/* with a majority, but without progress */
 #define BUSY_MS		10000	/* for a user of the volume that is not a service being stopped */
-#define UDEV_MS		30000	/* its reads end after a while, even without a majority */
+#define READER_MS	30000	/* see has_brief_readers() */
 #define FLUSH_MS	600000	/* for a filesystem that is being unmounted and still writes */
 #define NEEDED_MS	30000	/* for the node that has the volume open */
 #define CONNECT_MS	5000	/* for a member that has just come up */
@@ -50,6 +50,7 @@
  * struct leave - a member that is being taken down
  * @name: name of the volume
  * @device: /dev/raftblkN
+ * @is_pool: it is the root of a pool
  * @swap: it is used for swapping; swapoff only reads, so a read is progress as well
  * @for_lock: the node that needs this member holds a lock, and does not write
  * @needy: the name of that node
@@ -62,6 +63,7 @@ struct leave {
 	const char *name;
 	const struct group *group;
 	char device[32];
+	bool is_pool;
 	bool swap;
 	bool for_lock;
 	char needy[ADDRESS_HOST];
@@ -279,10 +281,13 @@ static int name_user(struct leave *l, const char *why, const char *advice)
 	return -EBUSY;
 }
 
-/* udev reads the device after each change of it, such as a new leader. */
-static bool udev_is_busy(void)
+/*
+ * udev reads the device after each change of it, such as a new leader.  Status, the metrics and the
+ * mail read a pool's root at any time.  These reads end after a while, even without a majority.
+ */
+static bool has_brief_readers(const struct leave *l)
 {
-	return !access("/run/udev/queue", F_OK);
+	return l->is_pool || !access("/run/udev/queue", F_OK);
 }
 
 /* A command under a lock uses the volume, too. */
@@ -293,11 +298,10 @@ static int down_if_unused(struct leave *l)
 
 static int leave_now(struct leave *l)
 {
-	u64 until = now_ms() + UDEV_MS;
+	u64 until = now_ms() + READER_MS;
 	int err;
 
-	while ((err = down_if_unused(l)) == -EBUSY &&
-	       udev_is_busy() && now_ms() < until)
+	while ((err = down_if_unused(l)) == -EBUSY && has_brief_readers(l) && now_ms() < until)
 		usleep(POLL_MS * 1000);
 	return err != -EBUSY ? err :
 	       name_user(l, "the device is open", "; first unmount or close it. With --force the volume is "
@@ -373,7 +377,9 @@ static int leave_volume(struct leave *l)
 
 static int take_down(struct nl *nl, struct nl_volume *vol, enum down_mode mode, bool for_long)
 {
-	struct leave l = { .nl = nl, .name = vol->name, .group = GROUP_OF(vol) };
+	struct leave l = {
+		.nl = nl, .name = vol->name, .group = GROUP_OF(vol), .is_pool = vol->is_pool,
+	};
 	bool force = mode == DOWN_FORCE;
 	int err = 0;
 

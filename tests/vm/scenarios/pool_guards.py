@@ -14,10 +14,16 @@ TIMEOUT = 900
 LONG = True
 
 
+def down_beside_reader(node):
+    """Status and the mail have the root open for a while, and that must not refuse `down`."""
+    node.run(f'exec 3<{node.status(POOL)["device"]}; sleep 10 & exec 3<&-; raftblk down {POOL}',
+             timeout=120)
+
+
 def join_again(n1, n2):
     """A join that fails takes back what has the pool's tags."""
     before = logical_volumes(n2)
-    n2.raftblk('down', POOL, timeout=120)
+    down_beside_reader(n2)
     n2.run('lvm vgcreate other /dev/vdb', timeout=120)
     token = n1.raftblk('token', POOL).out.strip()
     refused(n2, f'join n1 --vg other --addr {n2.address}:7451 --token {token}',
