@@ -238,6 +238,7 @@ def no_majority(n1, n2, n3, _):
     lab.partition([2, 3])
     lab.wait(lambda: not n1.node.status(POOL)['quorum'], 60, 'the loss to show')
     expect('status', n1.pve.status(scalar=False), [0, 0, 0, 0])
+    expect('it says why', 'is inactive: no majority' in n1.pve.warnings.pop())
     expect('volume groups', n1.node.run('lvs >/dev/null && vgs --noheadings -o name').out.split(),
            [_pool.GROUP])
     lab.heal()
