@@ -13,7 +13,7 @@ done
 # From the line that names the unit to the one that tells systemd
 follow()	# follow PAGE
 {
-	sed -n "/n1# unit=/,/n1# systemctl daemon-reload/ { s/^    //; s/^n1# //; s|/etc/systemd/system|$UNITS|; p }" \
+	sed -En "/# unit=/,/# systemctl daemon-reload/ { s/^    ((n1|all)# )?//; s|/etc/systemd/system|$UNITS|; p }" \
 		"$TOP/Documentation/$1" | sed '$d' | sh -e
 }
 # Only its debug output has the settings of a unit.

@@ -28,7 +28,8 @@ VARIANTS = {
 }
 
 # It sends its words to the scenario, and gets the exit code and the output back.
-SSH = 'exec 3>&1 >/dev/null; ssh() { echo "$*" >&3; read -r code out; echo "$out"; return "$code"; }'
+SSH = ('exec 3>&1 >/dev/null; '
+       'ssh() { echo "$*" >&3; read -r code out; echo "$out"; return "$code"; }')
 
 
 def the_loop():
