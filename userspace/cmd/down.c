@@ -133,10 +133,11 @@ const struct verb down_verb = {
 	"use until it answers, and so does the module. Even with --force, a read from that\n"
 	"disk goes on waiting, because the disk may still write to the reader's memory.\n"
 	"\n"
-	"A member that leads hands leadership over first.\n"
+	"A leader hands leadership over first.\n"
 	"\n"
 	"--dry-run exits with 0 if each volume, open or not, keeps a majority of members that\n"
-	"have caught up. It exits with 1 otherwise, or if the newest kernel has no module.\n"
+	"have caught up. It exits with 1 otherwise, if a service here has no standby,\n"
+	"or if the newest kernel has no module.\n"
 	"Without a name, it asks for all that is up. It reserves nothing, so ask on one\n"
 	"machine at a time.",
 };

@@ -61,6 +61,23 @@ static void ask_catalog(struct nl_volume *root, struct objections *o)
 	report_free(r);
 }
 
+static bool runs_service(const struct nl_volume *vol)
+{
+	return vol->has.service && !strcmp(vol->service, "runs");
+}
+
+/* A machine that has just booted has a good copy before it stands by. */
+static void ask_service(struct nl_volume *vol, struct objections *o)
+{
+	if (!volume_lacks_standby(vol))
+		return;
+	status_complete(vol);
+	if (runs_service(vol))
+		object(o, FULL_NAME_TEXT(vol),
+		       FORMAT("no other machine could take its service; if the service may stop, run "
+			      "'raftblk service pause %s'", vol->name));
+}
+
 static int gather(struct nl *nl, const char *name, struct objections *o)
 {
 	struct nl_volume *all __put = NULL;
@@ -68,10 +85,14 @@ static int gather(struct nl *nl, const char *name, struct objections *o)
 	if (nl_get_all(nl, &all))
 		return fail(EXIT_ERROR, "%s", nl->error);
 	list_for_each(vol, all) {
-		if (!is_meant(vol, name) || health_spares_self(vol))
+		if (!is_meant(vol, name))
 			continue;
-		status_complete(vol);
-		object(o, FULL_NAME_TEXT(vol), vol->why);
+		if (health_spares_self(vol)) {
+			ask_service(vol, o);
+		} else {
+			status_complete(vol);
+			object(o, FULL_NAME_TEXT(vol), vol->why);
+		}
 	}
 	list_for_each(vol, all)
 		if (!o->nr && vol->is_pool && is_meant(vol, name))
@@ -108,9 +129,8 @@ static void tell_users(struct nl *nl, const char *name)
 		if (!is_meant(vol, name) || vol->is_pool)
 			continue;
 		status_complete(vol);
-		if (vol->has.service && !strcmp(vol->service, "runs"))
-			printf("%s: its service runs here, and would %s\n", FULL_NAME_TEXT(vol),
-			       volume_lacks_standby(vol) ? "stop" : "move");
+		if (runs_service(vol))
+			printf("%s: its service runs here, and would move\n", FULL_NAME_TEXT(vol));
 		else if (vol->openers)
 			printf("%s: it is in use here\n", FULL_NAME_TEXT(vol));
 	}

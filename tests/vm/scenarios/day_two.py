@@ -35,7 +35,8 @@ def type_step(node: Node, step: _shown.Step) -> None:
         node.lab.say(f'{node.name}# systemctl {action}')
         {'reboot': node.reboot, 'poweroff': node.poweroff}[action](timeout=120)
     elif not step.command.startswith('apt '):       # The lab has no packages to offer.
-        type_on(node, adapt(step.command))
+        said = type_on(node, adapt(step.command))
+        expect('a warning of a missing volume', 'has no volume' in said.err, False)
 
 
 def tell(lab: Lab, steps: list[_shown.Step]) -> None:
@@ -53,6 +54,19 @@ def write(node: Node, name: str, mib: int) -> str:
     """Return the file's line for `md5sum -c`."""
     return node.run(f'yes {name} | dd of={DIR}/{name} bs=1M count={mib} iflag=fullblock '
                     f'oflag=direct conv=fsync && md5sum {DIR}/{name}', timeout=300).out
+
+
+def without_standby(lab: Lab) -> None:
+    """The server that runs the service may not reboot until the other server stands by."""
+    n1, n2 = lab.nodes[:2]
+    n1.run('raftblk service pause db', timeout=120)
+    await_status(n2, 'no other machine could take the service')
+    said = n2.run('raftblk down --dry-run --wait 3s', check=False, timeout=120)
+    expect(said.out + said.err, said.rc == 1 and "run 'raftblk service pause db'" in said.out)
+    n1.run('raftblk down --dry-run --wait 5min', timeout=600)
+    n1.run('raftblk service resume db', timeout=120)
+    said = n2.run('raftblk down --dry-run --wait 5min', timeout=600)
+    expect(said.out, 'its service runs here, and would move' in said.out)
 
 
 def afternoon(lab: Lab) -> str:
@@ -97,6 +111,7 @@ def run(lab: Lab) -> None:
         expect(f'{node.name} has rebooted',
                node.run('cat /proc/sys/kernel/random/boot_id').out != boot)
     await_mount(n2)
+    without_standby(lab)
     files = [report, afternoon(lab)]
 
     follow(lab, 'day-two.md', 'Add a machine', adapt=adapt)
@@ -109,4 +124,5 @@ def run(lab: Lab) -> None:
     await_mount(n1)
     n1.run('md5sum -c', input=''.join(files), timeout=300)
     n1.run('raftblk service pause db', timeout=120)
+    n1.run('raftblk down --dry-run --wait 5min', timeout=600)
     each(lab, lambda node: node.raftblk('down', _pool.POOL, '--force', timeout=120))
