@@ -64,6 +64,8 @@ lacks()		# lacks UNIT PATTERN
 
 unit db.service KillMode=mixed
 check "a unit" serve vol0 db.service
+grep -q "has no volume 'vol0' now" "$TMP/err"
+result $? "it warns that the volume is missing"
 check "it starts only where the volume is, and Java may stop it" has db.service \
 	AssertPathExists=/run/raftblk/vol0 SuccessExitStatus=143 Slice=raftblk-vol0.slice \
 	OnFailure=raftblk-failed@vol0.service

@@ -420,6 +420,20 @@ static void tell_done(const struct service *s)
 	       s->nr_mounts + !!s->units[0] > 1 || strchr(s->units, ' ') ? "" : "s", s->name);
 }
 
+/* That is no error, because the volume may come later.  But the name may be a typo. */
+static void warn_of_missing_volumes(const struct target *t, const struct service *s)
+{
+	for (unsigned int i = 0; i < s->nr_volumes; i++) {
+		struct nl_volume *vol __put = !t->connected ? NULL :
+			volume_or_empty(t->nl, i ? VOLUME_GROUP(s->volume[i]) : &t->group);
+
+		if (!vol || !vol->has.name || vol->bare)
+			fprintf(stderr, "Warning: this machine has no volume '%s' now, so it cannot take the "
+				"service. Check the name. In a pool, run 'raftblk attach POOL/%s'.\n",
+				s->volume[i], s->volume[i]);
+	}
+}
+
 int service_set_up(struct target *t, const struct args *a)
 {
 	static struct service_parts parts;
@@ -446,5 +460,6 @@ int service_set_up(struct target *t, const struct args *a)
 			    s.unit.daemon, s.unit.daemon);
 	sync();
 	tell_done(&s);
+	warn_of_missing_volumes(t, &s);
 	return EXIT_OK;
 }
