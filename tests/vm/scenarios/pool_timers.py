@@ -7,6 +7,8 @@ n1 serves the directory over NFS, and has systemd.  The others run the services'
 import re
 import time
 
+from rblab import paths
+
 import _pool
 from _common import each, expect, refused, shell_refused
 from _page import commands, type_in, type_on
@@ -56,6 +58,9 @@ def page(lab):
     type_on(n1, '\n'.join(line for _, line in commands('Change the settings', 'timers.md')))
     type_in(lab, [('n1', line) for _, line in commands('Protect a pool', 'timers.md')])
     n1.run(f'systemctl stop raftblk-backup@{POOL}.timer raftblk-snapshot@{POOL}.timer')
+    with open(f'{paths.TOP}/Documentation/timers.md', encoding='utf-8') as page:
+        journal = type_on(n1, re.search('`(journalctl .*?)`', page.read())[1]).out
+    expect('the journal has both jobs', 'raftblk-backup@' in journal and 'snapshot@' in journal)
     expect('the backups of n1', backups(n1), {'db': 1})
     expect('the snapshots', series(n1), ['db', 'far', 'tmp-1'])
     type_on(lab.node(2), BACKUP)
