@@ -380,13 +380,18 @@ static int check_free(const struct service *s)
 	return EXIT_OK;
 }
 
+/* Get the service's volume number @i from the module.  NULL if no module is loaded. */
+static struct nl_volume *get_volume(const struct target *t, const struct service *s, unsigned int i)
+{
+	return t->connected ? volume_or_empty(t->nl, i ? VOLUME_GROUP(s->volume[i]) : &t->group) : NULL;
+}
+
 /* A service relies on the volume to keep other machines out.  The volume need not be up yet. */
 static int check_volumes(const struct target *t, const struct service *s)
 {
 	for (unsigned int i = 0; t->connected && i < s->nr_volumes; i++) {
+		struct nl_volume *vol __put = get_volume(t, s, i);
 		const char *name = s->volume[i];
-		struct nl_volume *vol __put =
-			volume_or_empty(t->nl, i ? VOLUME_GROUP(name) : &t->group);
 
 		if (member_is_client(vol) && vol->features && !volume_has_leases(vol))
 			return fail(REFUSED(UNSUPPORTED), "this machine is only a client of %s, and a service needs a "
@@ -424,8 +429,7 @@ static void tell_done(const struct service *s)
 static void warn_of_missing_volumes(const struct target *t, const struct service *s)
 {
 	for (unsigned int i = 0; i < s->nr_volumes; i++) {
-		struct nl_volume *vol __put = !t->connected ? NULL :
-			volume_or_empty(t->nl, i ? VOLUME_GROUP(s->volume[i]) : &t->group);
+		struct nl_volume *vol __put = get_volume(t, s, i);
 
 		if (!vol || !vol->has.name || vol->bare)
 			fprintf(stderr, "Warning: this machine has no volume '%s' now, so it cannot take the "
