@@ -145,6 +145,9 @@ NOWHERE="11 DEGRADED: the service runs nowhere; any one of n1, n2 and n3 may fai
 judged "nobody has the volume for the service" "v.update(service='failed', owner=0)" "$NOWHERE"
 judged "it is open here, but not for the service" "v['service'] = 'paused'" "$NOWHERE"
 judged "another machine has not started it yet" "v.update(service='waits', owner=2, owner_ready=False)" "$NOWHERE"
+TAKE_OVER=${NOWHERE/nowhere/nowhere, which is normal for the first seconds of a take-over}
+judged "another machine is starting it" "v.update(service='waits', owner=2, owner_ready=False, owner_holds=True)" "$TAKE_OVER"
+judged "a machine stands by for it" "v.update(service='waits', owner=0, standby_ids=[1])" "$TAKE_OVER"
 judged "the service runs here" "v['service'] = 'runs'" "0 OK: any one of n1, n2 and n3 may fail. Next: ."
 judged "no machine stands by" "v.update(service='runs', owner_ready=True, owner_holds=True)" \
 	"0 OK: any one of n1, n2 and n3 may fail; no other machine could take the service. Next: 'raftblk service vol0' on another machine says what it lacks."
@@ -153,7 +156,7 @@ judged "it runs on a client" "$ON_CLIENT; v['owner_holds'] = True" "0 OK: any on
 judged "it runs on a member without a disk" \
 	"v.update(service='paused', owner=3, owner_ready=True, features=['devices'], offered_features=['devices']); m[2].update(away=9000, connected_control=True)" \
 	"11 DEGRADED: n3 away since 12:29; $RISK. Next: start n3 (or repair its network); if it is gone for good, run 'raftblk member replace vol0 3'."
-judged "that client is silent" "$ON_CLIENT; v['owner_holds'] = False" "$NOWHERE"
+judged "that client is silent" "$ON_CLIENT; v['owner_holds'] = False" "$TAKE_OVER"
 judged "it runs elsewhere" "v.update(service='waits', owner=2)" "0 OK: any one of n1, n2 and n3 may fail. Next: ."
 
 # Several writers, fences, and a machine without its disk

@@ -64,6 +64,12 @@ static inline bool volume_lacks_standby(const struct nl_volume *vol)
 	return vol->owner_ready && vol->owner_holds && !vol->standby_ids;
 }
 
+/* The service does not run.  Is a machine starting it, or does one stand by? */
+static inline bool volume_awaits_take_over(const struct nl_volume *vol)
+{
+	return vol->standby_ids || (vol->owner_holds && vol->has.owner_ready && !vol->owner_ready);
+}
+
 /* Is a service set up here that needs 'raftblk upgrade'?  A new client knows no features. */
 static inline bool volume_service_needs_upgrade(const struct nl_volume *vol)
 {

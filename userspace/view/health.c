@@ -421,6 +421,8 @@ static void explain_working(struct view *v)
 
 	if (v->facts.no_service)
 		explain(v, CONDITION_NO_SERVICE, ADVICE_ASK_SERVICES, 0);
+	if (v->facts.no_service && volume_awaits_take_over(v->vol))
+		state(v, CONDITION_TAKE_OVER);
 	state_alone(v);
 	if (v->vol->groups)
 		health_explain_shards(v);

@@ -83,6 +83,7 @@
 	X(FEW_COPIES_TOO, ", and {count} {has|have} {amount}") \
 	X(ALONE, "only {hosts} has the writes since {time}") \
 	X(NO_SERVICE, "the service runs nowhere") \
+	X(TAKE_OVER, ", which is normal for the first seconds of a take-over") \
 	X(NO_STANDBY, "no other machine could take the service") \
 	X(SERVICE_NEEDS_COPY, "this machine cannot take the service without a copy") \
 	X(MEMBERS_FENCED, "{hosts} {is|are} fenced") \

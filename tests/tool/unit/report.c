@@ -488,6 +488,9 @@ static void test_service(void)
 	goes_away(3, MINUTE);
 	add_up(RAFTBLK_CAUSE_NO_SERVICE, "");
 	says("a lost machine does not hide a lost service", "tank DEGRADED", "the service runs nowhere");
+	field_set(r->pool.up, owner_holds, true);
+	field_set(r->pool.up, owner_ready, false);
+	says("a machine is starting the service", "tank DEGRADED", "nowhere, which is normal");
 }
 
 static void test_own_work(void)

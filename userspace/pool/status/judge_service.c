@@ -15,6 +15,8 @@ void judge_service(struct judge *j, const struct finding *volume)
 	if (group_cause(group) == RAFTBLK_CAUSE_NO_SERVICE) {
 		f.cause = RAFTBLK_CAUSE_NO_SERVICE;
 		state(&f, CONDITION_NO_SERVICE);
+		if (volume_awaits_take_over(group))
+			state(&f, CONDITION_TAKE_OVER);
 		advise(&f, ADVICE_ASK_SERVICE);
 	} else if (volume_lacks_standby(group)) {
 		state(&f, CONDITION_NO_STANDBY);

@@ -33,6 +33,7 @@
 	X(NO_DEVICE, "attached on this machine, but without a device") \
 	X(DEAD_DEVICE, "deleted, and its device on this machine does not work") \
 	X(NO_SERVICE, "the service runs nowhere") \
+	X(TAKE_OVER, ", which is normal for the first seconds of a take-over") \
 	X(NO_STANDBY, "no other machine could take the service") \
 	X(SERVICE_NEEDS_COPY, "this machine cannot take the service without a copy") \
 	X(STRAY, "on this machine, but not in the list of volumes, so the pool neither repairs " \
