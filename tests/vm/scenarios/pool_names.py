@@ -129,6 +129,9 @@ def run(lab):
     expect('the leader in the kernel log',
            set(re.findall(r'one\): node (\d+) leads', n2.run('dmesg').out)), {'2000003'})
     device_ends_with_copy(lab)
+    warning = create(n3, 'large', '--size', '1G').err
+    expect(warning, [name for name in NAMES if f'of {name} has only' not in warning], [])
+    n3.raftblk('delete', f'{POOL}/large', '--yes', timeout=300)
     create(n3, 'db')
     by_name(lab)
     equal_names(lab)

@@ -157,17 +157,20 @@ void pool_tell_unfit(const struct pool *p, const struct pool_volume *v)
 void pooled_warn_of_size(const struct pool *p, const u8 *uuid)
 {
 	const struct pool_volume *v = catalog_volume(p->catalog, uuid);
-	const struct pool_machine *smallest = NULL;
+	char small[POOL_MACHINES * (ADDRESS_HOST + 48)] = "";
 
-	catalog_for_each(r, p->catalog, RECORD_MACHINE)
-		if (v && volume_wants(v, r->machine.id) && r->machine.space.bytes &&
-		    (!smallest || r->machine.space.bytes < smallest->space.bytes))
-			smallest = &r->machine;
-	if (smallest && v->wanted_size > smallest->space.bytes)
-		fprintf(stderr, "Warning: %s/%s has %s, but the thin pool of %s has only %s. When that is full, "
-			"all copies in it stop; 'raftblk status %s' warns before.\n", p->name, v->name,
-			SIZE_TEXT(v->wanted_size), pool_host(p, smallest->id),
-			SIZE_TEXT(smallest->space.bytes), p->name);
+	catalog_for_each(r, p->catalog, RECORD_MACHINE) {
+		const struct pool_machine *m = &r->machine;
+
+		if (v && volume_wants(v, m->id) && m->space.bytes && m->space.bytes < v->wanted_size)
+			text_add(small, sizeof(small), "%s of %s has only %s",
+				 small[0] ? ", and that" : "the thin pool", pool_host(p, m->id),
+				 SIZE_TEXT(m->space.bytes));
+	}
+	if (small[0])
+		fprintf(stderr, "Warning: %s/%s has %s, but %s. When a thin pool is full, all copies in it "
+			"stop; 'raftblk status %s' warns before.\n", p->name, v->name,
+			SIZE_TEXT(v->wanted_size), small, p->name);
 }
 
 int snapshot_refuse_clone(const struct pool *p, const u8 *uuid)
