@@ -2,6 +2,7 @@
 /* set: change settings of a volume or of this member. */
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "../../kernel/core/raft/raft.h"
 #include "../cluster/access.h"
@@ -175,6 +176,13 @@ static int refuse_if_exported(const struct target *t)
 	return fail(REFUSED(IN_USE), "%s: " ASK_EXPORTED, t->name);
 }
 
+/* Scripts get no text, because cron would mail it. */
+static void tell_settings(const struct args *a)
+{
+	for (int i = 1; i < a->nr_pos && isatty(STDOUT_FILENO); i++)
+		printf("%s now has %s\n", a->pos[0], a->pos[i]);
+}
+
 static int run_set(struct target *t, const struct args *a)
 {
 	struct nl_settings s = { 0 };
@@ -235,6 +243,8 @@ static int run_set(struct target *t, const struct args *a)
 		ret = cache_set(t, true);
 	if (ciphers && !ret)
 		ret = keys_set_encrypt(t, encrypt);
+	if (!ret)
+		tell_settings(a);
 	return ret;
 }
 

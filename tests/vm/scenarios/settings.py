@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 """Settings hold on the members that they belong to, and after a power cut."""
 
+from rblab.agent import TERMINAL
+
 from _common import VOLUME, caught_up, each, expect, finish, form, leader, up
 
 LAB = {'nodes': 3, 'disk': '64M'}
@@ -20,8 +22,10 @@ def run(lab):
     first = leader(lab)
     one = next(node for node in lab if node is not first)
     others = [node for node in lab if node is not one]
-    one.raftblk('set', VOLUME, 'io-timeout=30s', 'rate-max=8M')
-    others[0].raftblk('set', VOLUME, 'read-mode=quorum')
+    said = one.raftblk('set', VOLUME, 'io-timeout=30s', 'rate-max=8M')
+    expect('what a script is told', said.out, '')
+    said = others[0].spawn(['raftblk', 'set', 'read-mode=quorum'], TERMINAL).wait(60, check=True)
+    expect('what a terminal shows', said.out.strip(), f'{VOLUME} now has read-mode=quorum')
     lab.wait(lambda: settings(one) == ON_ONE and
              all(settings(node) == EVERYWHERE for node in others), 30, 'all members to follow')
     caught_up(lab)          # They are on every disk, too.
