@@ -9,15 +9,19 @@ from rblab import paths
 from _common import each, expect
 
 
+def chapter(heading, page):
+    """The text below this heading.  page: a name in Documentation, or a whole path"""
+    with open(os.path.join(paths.TOP, 'Documentation', page), encoding='utf-8') as source:
+        return source.read().split(f'\n## {heading}\n')[1].split('\n## ')[0]
+
+
 def commands(heading, page):
     """What the page says to type below this heading: [(who, command)].
 
-    page: a name in Documentation, or a whole path.  In an indented block, lines without a prompt
-    belong to the command before them.
+    In an indented block, lines without a prompt belong to the command before them.
     """
-    with open(os.path.join(paths.TOP, 'Documentation', page), encoding='utf-8') as source:
-        chapter = source.read().split(f'\n## {heading}\n')[1].split('\n## ')[0]
-    found = re.findall(r'^( *)(n\d|all)# (.*(?:\n(?=    )\1(?!n\d# |all# ).*)*)', chapter, re.M)
+    found = re.findall(r'^( *)(n\d|all)# (.*(?:\n(?=    )\1(?!n\d# |all# ).*)*)',
+                       chapter(heading, page), re.M)
     expect(f'commands below {heading!r}', bool(found))
     return [(who, command.replace(f'\n{indent}', '\n')) for indent, who, command in found]
 

@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0
 """udev and systemd bring up a pool at boot: tend, copies, devices, /etc/fstab and a service."""
 
+import re
+
 import _pool
 from _common import expect
+from _page import chapter, type_on
 from _pool import POOL
 from _service import put_unit
 from _shards import GROUP, logical_volumes
@@ -32,6 +35,13 @@ def check_units(node):
     expect(f'one unit, for the root ({units})', len(units.splitlines()), 1)
     node.run(f'systemctl is-active {TEND}')
     expect('links', node.run('ls /dev/raftblk').out.split(), ['db', 'web'])
+
+
+def find_disk(node):
+    """The manual's command leads from a line of the kernel log to the disk."""
+    copy = re.search(r'/db\): .*(/dev/dm-\d+)', node.run('dmesg').out)[1]
+    advice = re.search('`(lsblk .*?)/dev/dm-7`', chapter('The kernel log', 'monitoring.md'))[1]
+    expect('the disk below the copy', 'vda' in type_on(node, advice + copy).out)
 
 
 def check_watchers(lab, node):
@@ -68,6 +78,7 @@ def run(lab):
     await_users(lab, n1)
     expect('the filesystems were unmounted', 'recovery complete' not in n1.run('dmesg').out)
     _pool.await_whole(lab, n1, 3)
+    find_disk(n1)
     check_units(n1)
 
     lab.say("monitor, watch, top, and Pacemaker's agent")

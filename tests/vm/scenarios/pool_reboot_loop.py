@@ -5,16 +5,14 @@ The loop runs on the host, and the scenario carries out each of its calls of ssh
 and writes all the time.
 """
 
-import os
 import re
 import subprocess
 
-from rblab import paths
 from rblab.oracle import Oracle
 
 import _pool
 from _common import expect
-from _page import type_on
+from _page import chapter, type_on
 from _shards import GROUP
 
 LAB = {'nodes': 4, 'systemd': [1, 2, 3], 'disk': '512M', 'mem': 384, 'slow': 2,
@@ -33,9 +31,7 @@ SSH = ('exec 3>&1 >/dev/null; '
 
 
 def the_loop():
-    with open(os.path.join(paths.TOP, 'Documentation/operating.md'), encoding='utf-8') as page:
-        chapter = page.read().split('\n## Reboot a machine\n')[1].split('\n## ')[0]
-    return '\n'.join(re.findall(r'(?m)^    (.*)', chapter))
+    return '\n'.join(re.findall(r'(?m)^    (.*)', chapter('Reboot a machine', 'operating.md')))
 
 
 def answer(node, command):

@@ -7,11 +7,9 @@ n1 serves the directory over NFS, and has systemd.  The others run the services'
 import re
 import time
 
-from rblab import paths
-
 import _pool
 from _common import each, expect, refused, shell_refused
-from _page import commands, type_in, type_on
+from _page import chapter, commands, type_in, type_on
 from _pool import POOL
 from _snapshots import listed, snapshot
 from backup import MIB, Volume
@@ -58,8 +56,8 @@ def page(lab):
     type_on(n1, '\n'.join(line for _, line in commands('Change the settings', 'timers.md')))
     type_in(lab, [('n1', line) for _, line in commands('Protect a pool', 'timers.md')])
     n1.run(f'systemctl stop raftblk-backup@{POOL}.timer raftblk-snapshot@{POOL}.timer')
-    with open(f'{paths.TOP}/Documentation/timers.md', encoding='utf-8') as page:
-        journal = type_on(n1, re.search('`(journalctl .*?)`', page.read())[1]).out
+    advice = re.search('`(journalctl .*?)`', chapter('Protect a pool', 'timers.md'))[1]
+    journal = type_on(n1, advice).out
     expect('the journal has both jobs', 'raftblk-backup@' in journal and 'snapshot@' in journal)
     expect('the backups of n1', backups(n1), {'db': 1})
     expect('the snapshots', series(n1), ['db', 'far', 'tmp-1'])
@@ -73,6 +71,17 @@ def not_mounted(node):
     node.run('mkdir -p /bare && echo "server:/ /bare nfs noauto" >>/etc/fstab')
     shell_refused(node, f'raftblk backup {POOL} /bare --every 1d', 'is not mounted', 1)
     expect('files in it', node.run('ls -A /bare').out, '')
+
+
+def own_disks(lab):
+    """The machines share no filesystem.  n3 has no copy of these volumes, and no directory."""
+    n1, n2, n3 = lab
+    each([n1, n2], lambda node: node.run('mkdir /own'))
+    on_all([n1, n2], f'raftblk backup {POOL} /own --every 1d')
+    expect('the backups of each', [node.run('ls /own').out.split() for node in (n1, n2)],
+           [['db', 'tmp-1'], ['db', 'far']])
+    said = type_on(n3, f'raftblk backup {POOL} /own --every 1d --except db').out
+    expect(said, said.count('is left to the machines that have a copy'), 2)
 
 
 def all_at_once(lab):
@@ -170,6 +179,7 @@ def run(lab):
     set_clocks(lab, 0)
     page(lab)
     not_mounted(n2)
+    own_disks(lab)
     all_at_once(lab)
     troubles(lab, volume)
     timers_stop(lab)
