@@ -383,7 +383,9 @@ static int check_free(const struct service *s)
 /* Get the service's volume number @i from the module.  NULL if no module is loaded. */
 static struct nl_volume *get_volume(const struct target *t, const struct service *s, unsigned int i)
 {
-	return t->connected ? volume_or_empty(t->nl, i ? VOLUME_GROUP(s->volume[i]) : &t->group) : NULL;
+	if (!t->connected)
+		return NULL;
+	return volume_or_empty(t->nl, i ? VOLUME_GROUP(s->volume[i]) : &t->group);
 }
 
 /* A service relies on the volume to keep other machines out.  The volume need not be up yet. */

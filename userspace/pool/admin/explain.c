@@ -162,7 +162,8 @@ void pooled_warn_of_size(const struct pool *p, const u8 *uuid)
 	catalog_for_each(r, p->catalog, RECORD_MACHINE) {
 		const struct pool_machine *m = &r->machine;
 
-		if (v && volume_wants(v, m->id) && m->space.bytes && m->space.bytes < v->wanted_size)
+		if (v && volume_wants(v, m->id) && m->space.bytes &&
+		    m->space.bytes < v->wanted_size)
 			text_add(small, sizeof(small), "%s of %s has only %s",
 				 small[0] ? ", and that" : "the thin pool", pool_host(p, m->id),
 				 SIZE_TEXT(m->space.bytes));
