@@ -9,12 +9,13 @@ import glob
 import os
 import re
 
-from rblab import paths, thin
+from rblab import thin
 from rblab.lab import Together
 
 import verify
 from _cache import held_open, write
 from _common import DEVICE, VOLUME, caught_up, expect, pause, voters
+from _page import chapter
 from backup import DIR, DISK, MIB, Volume, after_lvm, back_up, give, holds, lvm, qemu_img, take
 from cache import all_wait
 
@@ -129,8 +130,8 @@ def set_back(lab, *options):
 def flushes(lab):
     """The command that the manual advises waits for the write cache."""
     n1 = lab.node(1)
-    with open(os.path.join(paths.TOP, 'Documentation', 'backup.md'), encoding='utf-8') as page:
-        advice, = re.findall(r'has the device open \| `(.*?)`', page.read())
+    advice, = re.findall(r'has the device open \| `(.*?)`',
+                         chapter('What a backup has', 'backup.md'))
     n1.raftblk('upgrade', VOLUME, timeout=120)
     n1.raftblk('set', VOLUME, 'cache=writeback', timeout=120)
     with held_open(n1):
