@@ -208,6 +208,7 @@ static int do_noise(int argc, char **argv)
 
 	if (fd < 0)
 		die("open", argv[0]);
+	errno = ENOSPC;		/* a short write sets none */
 	if (write(fd, noise(size, argc > 2 ? number(argv[2]) : 0), size) != (ssize_t)size)
 		die("write", argv[0]);
 	return 0;

@@ -17,7 +17,8 @@ create other /dev/vda --log-size 8M --size 8M
 kb() { sed -n "s/^$1: *\([0-9]*\) kB/\1/p" /proc/meminfo; }
 swapped() { echo $(($(kb SwapTotal) - $(kb SwapFree))); }
 must mkdir $TMP/hog
-must mount -t tmpfs -o size=90% none $TMP/hog
+# The files have to outgrow the memory, however little of it the kernel needs.
+must mount -t tmpfs -o size=200% none $TMP/hog
 noise $TMP/data 65536
 fill()
 {
