@@ -107,6 +107,48 @@ REPLICA_TEST(repair_deadline, "a read does not wait forever for members that do 
 	ended(req, -EIO);
 }
 
+#define NODE_2	(1U << 1)	/* in W1->unready */
+#define NODE_3	(1U << 2)
+
+REPLICA_TEST(repair_queue, "queued reads wait together for members that cannot be reached")
+{
+	struct raftblk_req *req[8];
+	u32 i;
+
+	disk_fails();
+	for (i = 0; i < ARRAY_SIZE(req); i++)
+		req[i] = read_from(FIRST + 8 * i, 1);
+	W1->unready = NODE_2 | NODE_3;
+	pass(29000);
+	for (i = 0; i < ARRAY_SIZE(req); i++)
+		check(req[i]->state == RAFTBLK_REQ_BROKEN);
+	pass(2000);
+	for (i = 0; i < ARRAY_SIZE(req); i++)
+		ended(req[i], -EIO);
+}
+
+REPLICA_TEST(repair_queue_busy, "a read that has waited long still waits for a link that is busy")
+{
+	struct raftblk_req *req;
+
+	disk_fails();
+	W1->hold = BIT_ACT(REPAIR_LOOK);
+	W1->unready = NODE_3;
+	req = read_from(FIRST, 1);
+	pass(20000);
+	W1->unready = 0;
+	pass(11000);
+	W1->unready = NODE_3;
+	world_complete(W1, 0);
+	refuse(2, EIO);
+	pass(29000);
+	W1->unready = 0;
+	pass(1);
+	data_from(3, 1, 5, 0x77);
+	check(first_byte(req) == 0x77);
+	ended(req, 0);
+}
+
 REPLICA_TEST(repair_no_timeout, "without an I/O timeout, only the repair limits a read that waits for it")
 {
 	struct raftblk_req *req = broken_read();
@@ -189,6 +231,81 @@ REPLICA_TEST(repair_half, "a member repairs the blocks that it has while another
 	wait_for_node_2(second, 1, 40000);
 	check(W1->rep.repair.blocks == 1 && first_byte(second) == 0x72);
 	ended(both, -EIO);
+	ended(second, 0);
+}
+
+REPLICA_TEST(repair_queue_half, "a read that has waited long still asks the members that are there")
+{
+	struct raftblk_req *lost, *second;
+
+	disk_fails();
+	W1->unready = NODE_3;
+	lost = read_from(FIRST, 1);
+	second = read_from(SECOND, 1);
+	wait_for_node_2(second, 1, 40000);
+	check(first_byte(second) == 0x72);
+	ended(lost, -EIO);
+	ended(second, 0);
+}
+
+/* Node 3 is back, and sends the second block. */
+static void node_3_returns(void)
+{
+	u32 ms;
+
+	W1->unready = 0;
+	for (ms = 0; ms < 3000 && asked() != 3; ms++)
+		pass(1);
+	blocks_from(3, sent(RAFTBLK_MSG_FETCH).ctx, 1, 2, 5, 0x72);
+}
+
+REPLICA_TEST(repair_queue_new, "a new read waits in full for a member that has long been away")
+{
+	struct raftblk_req *first, *second;
+
+	disk_fails();
+	W1->unready = NODE_3;
+	first = read_from(FIRST, 1);
+	refuse(2, EIO);
+	pass(31000);
+	ended(first, -EIO);
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT }, 2);
+	second = read_from(SECOND, 1);
+	wait_for_node_2(second, 3, 29000);
+	node_3_returns();
+	check(first_byte(second) == 0x72);
+	ended(second, 0);
+}
+
+REPLICA_TEST(repair_queue_young, "a read behind an old one of the same block waits its own time")
+{
+	struct raftblk_req *first, *old, *young;
+
+	disk_fails();
+	W1->unready = NODE_3;
+	first = read_from(FIRST, 1);
+	old = read_from(SECOND, 1);
+	wait_for_node_2(first, 3, 29000);
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_HEARTBEAT }, 2);
+	young = read_from(SECOND, 1);
+	wait_for_node_2(young, 3, 20000);
+	node_3_returns();
+	ended(first, -EIO);
+	ended(old, 0);
+	ended(young, 0);
+}
+
+REPLICA_TEST(repair_queue_back, "a read that has waited long asks a member that has come back")
+{
+	struct raftblk_req *first, *second;
+
+	disk_fails();
+	W1->unready = NODE_3;
+	first = read_from(FIRST, 1);
+	second = read_from(SECOND, 1);
+	pass(35000);		/* node 2 does not answer */
+	node_3_returns();
+	ended(first, -EIO);
 	ended(second, 0);
 }
 

@@ -53,7 +53,7 @@ struct raftblk_segment {
  *	first: does this member still lead (raft_read_begin())?  Or, if another member leads: what
  *	is the leader's commit index, or what is the data?  Lent read: ctx of its GET, once sent
  * @borrower: read: 0, or the follower to which it was lent
- * @sent_at: read: when it went to the disk, or was lent
+ * @sent_at: read: when it went to the disk, was lent, or began to wait for a repair
  * @mark: write: the running mark of the stream after it
  * @stamp: write that has a number: the stamp of its entry
  * @ask_at, @asks: read at the leader: when to ask for it again, and how often that was done

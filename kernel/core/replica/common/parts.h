@@ -200,6 +200,7 @@ struct raftblk_borrower {
  * @zero_shift: what the peer has last said of its device, see struct raftblk_zeroes
  * @spare: the peer has last said that its disk could do twice as much
  * @borrower: the reads that the peer does for this leader
+ * @unreached_at: since when no repair could have asked the peer, or 0
  *
  * Each answer repeats the ctx of the peer's question.  If ctx is 0, no answer is owed.
  */
@@ -247,6 +248,7 @@ struct raftblk_owed {
 	u8 zero_shift[RAFTBLK_ZERO_KINDS];	/* apply/zeroes.c */
 	bool spare;		/* replica.c, for io/slow.c */
 	struct raftblk_borrower borrower;	/* io/lend.c */
+	u64 unreached_at;	/* io/repair.c */
 };
 
 #endif /* RAFTBLK_COMMON_PARTS_H */

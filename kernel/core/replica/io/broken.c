@@ -44,6 +44,7 @@ bool raftblk_broken_add(struct raftblk_replica *rep, struct raftblk_req *req)
 	req->deadline = rep->ini.params.io_timeout_ns ?
 			rep->now + rep->ini.params.io_timeout_ns : 0;
 	req->state = RAFTBLK_REQ_BROKEN;
+	req->sent_at = rep->now;
 	wait_for(rep, req, chunk_of(rep, req->sector));
 	list_move_tail(&req->link, &rep->ini.read.broken);
 	return true;
@@ -117,6 +118,18 @@ void raftblk_broken_ended(struct raftblk_replica *rep, u64 chunk)
 
 	list_for_each_entry(req, &rep->ini.read.broken, link)
 		req->late &= req->chunk != chunk;
+}
+
+/* When did the newest read of these blocks begin to wait?  Return 0 if none waits. */
+u64 raftblk_broken_since(const struct raftblk_replica *rep, u64 chunk, u64 blocks)
+{
+	const struct raftblk_req *req;
+	u64 since = 0;
+
+	list_for_each_entry(req, &rep->ini.read.broken, link)
+		if (blocks_of(rep, req, chunk) & blocks)
+			since = max(since, req->sent_at);
+	return since;
 }
 
 void raftblk_broken_step(struct raftblk_replica *rep)

@@ -220,6 +220,7 @@ bool raftblk_lease_is_wanted(struct raftblk_replica *rep);
 
 /* broken.c */
 bool raftblk_broken_add(struct raftblk_replica *rep, struct raftblk_req *req);
+u64 raftblk_broken_since(const struct raftblk_replica *rep, u64 chunk, u64 blocks);
 void raftblk_broken_step(struct raftblk_replica *rep);
 /*
  * Another member has sent the blocks in @s->bad, but nobody has sent those in @s->gone.  Give the

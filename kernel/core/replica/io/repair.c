@@ -133,6 +133,36 @@ static int source_next(const struct raftblk_replica *rep, const struct raftblk_r
 	return raftblk_source_next(rep, s->req.peer, mask);
 }
 
+static void note_unreached(struct raftblk_replica *rep, u32 ready)
+{
+	u32 i;
+
+	for (i = 0; i < rep->raft.config.nr; i++)
+		if (ready & (1U << i))
+			rep->owed[i].unreached_at = 0;
+		else if (!rep->owed[i].unreached_at)
+			rep->owed[i].unreached_at = rep->now;
+}
+
+/*
+ * Return the members that could not be reached while all reads of the bad blocks have waited their
+ * full time.  The wait for earlier repairs counts, or each read of a queue would add the full time
+ * to the wait of the next one.
+ */
+static u32 away_too_long(struct raftblk_replica *rep, const struct raftblk_repair *s)
+{
+	u64 since = s->brief || s->mend_for ? 0 : raftblk_broken_since(rep, s->req.chunk, s->bad);
+	u32 i, away = 0;
+
+	for (i = 0; since && i < rep->raft.config.nr; i++) {
+		u64 at = rep->owed[i].unreached_at;
+
+		if (at && raftblk_due(rep, max(at, since) + rep->params.repair_ns))
+			away |= 1U << i;
+	}
+	return away;
+}
+
 /* Drop the answer if there is one, and begin a new request. */
 static void repair_ask(struct raftblk_replica *rep, struct raftblk_repair *s)
 {
@@ -210,7 +240,7 @@ static void repair_expire(struct raftblk_replica *rep, struct raftblk_repair *s)
 		s->silent = 0;
 		repair_ask(rep, s);
 	}
-	if (source_next(rep, s, ~0U) < 0) {
+	if (source_next(rep, s, ~away_too_long(rep, s)) < 0) {
 		repair_missed(rep, s);
 	} else if (raftblk_due(rep, s->deadline)) {
 		s->silent |= ~s->refused;
@@ -350,6 +380,8 @@ bool raftblk_repair_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_
 	struct raftblk_wire_fetch *f = &rep->scratch.body.fetch;
 	u32 i, b;
 
+	if (!list_empty(&rep->ini.read.broken))
+		note_unreached(rep, ready);
 	for (i = 0; i < RAFTBLK_REPAIR_SLOTS; i++) {
 		struct raftblk_repair *s = &rep->repair.slot[i];
 		int slot;
