@@ -33,6 +33,9 @@ def run(lab):
     expect('the files', sorted(n3.run('cat /data/hello-*').out.split()), ['n1', 'n2', 'n3'])
 
     on_all(lab, 'umount /data')
+    # udev reads the volume when the last writer has closed it, and a fence would fail those reads.
+    lab.wait(lambda: 'open for writing on' not in n3.raftblk('status', VOLUME).out, 60, 'the close')
+    n3.run('udevadm settle')
     follow(lab, PAGE, 'Fencing', together=True, timeout=120)
     _ocfs2.fsck(n3)
     # All go down at once, so udev must not be reading the volume.
