@@ -261,6 +261,23 @@ may_go "the other copy has no vote yet" "m[1:] = [witness(2), witness(3), learne
 may_go "there is no leader" "v['quorum'] = False" no
 may_go "one of five is away" "m += [member(4), member(5, away=MINUTE)]" yes
 may_go "its disk has failed" "v['fault'] = -5; v['quorum'] = False" yes
+LOST="['troubles'] = ['lost-blocks']"
+may_go "one other copy has lost blocks" "m[1]$LOST" yes
+may_go "both others have" "m[1]$LOST; m[2]$LOST" no
+may_go "the other copy has, beside a witness" "m[2] = witness(3); m[1]$LOST" no
+may_go "only this copy has" "m[2] = witness(3); m[0]$LOST; v['lost_blocks'] = 3" yes
+may_go "both others have, but this disk hangs" \
+	"m[1]$LOST; m[2]$LOST; m[0]['troubles'] = ['stalled']; v['leader'] = 2" yes
+
+# shard_lacks MACHINES: of the three copies of a shard, those on these machines have lost blocks.
+shard_lacks()
+{
+	echo "v.update(shards=1, copies=3, local=[{'path': '/dev/vg/s1', 'node_id': 1}], overviews=[{
+		'holders': [{'id': i, 'machine': i, 'flags': ['old', 'new'], 'connected': True,
+		'good': True, 'leads': i == 1, 'lacks_blocks': i in $1} for i in (1, 2, 3)]}])"
+}
+may_go "another copy of a shard has lost blocks" "$(shard_lacks '[2]')" yes
+may_go "both other copies of a shard have" "$(shard_lacks '[2, 3]')" no
 
 # What the volume loses without n3, and without its vote.
 STOPS="After this, one more failure can stop 'vol0'."

@@ -108,6 +108,22 @@ bool raftblk_verdict_needs_self(const struct raftblk_facts *f,
 	       self & fit & raftblk_facts_flagged(f, RAFTBLK_MEMBER_OLD | RAFTBLK_MEMBER_NEW);
 }
 
+/* Nobody knows which blocks a copy lacks, so one of the other working @copies has to have all. */
+static bool may_have_last_block(u32 self, u32 copies, u32 lacking)
+{
+	return self & copies && !(copies & ~self & ~lacking);
+}
+
+static bool shard_may_need(const struct raftblk_volume_verdict *v, u32 self)
+{
+	const struct raftblk_group_verdict *g;
+
+	for (g = &v->group[1]; g <= &v->group[v->shards]; g++)
+		if (may_have_last_block(self, g->good & g->data, g->lacking))
+			return true;
+	return false;
+}
+
 bool raftblk_verdict_spares_self(const struct raftblk_facts *f,
 				 const struct raftblk_volume_verdict *v)
 {
@@ -122,6 +138,8 @@ bool raftblk_verdict_spares_self(const struct raftblk_facts *f,
 	    self & raftblk_facts_flagged(f, RAFTBLK_MEMBER_ALONE))
 		return false;
 	if (v->shards)
-		return margin(f, v, left, ~v->away & ~self) >= 0;
-	return raftblk_facts_margin(f, left, 0) >= 0 && left & copies;
+		return margin(f, v, left, ~v->away & ~self) >= 0 && !shard_may_need(v, self);
+	return raftblk_facts_margin(f, left, 0) >= 0 && left & copies &&
+	       !may_have_last_block(self, v->root.sound & copies,
+				    raftblk_facts_troubled(f, RAFTBLK_TROUBLE_LOST_BLOCKS));
 }
