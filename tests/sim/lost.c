@@ -41,6 +41,22 @@ bool lost_is_any(u32 group, u64 sector, u32 nsect)
 	return false;
 }
 
+/* Is there a block that only @n has? */
+bool lost_without(const struct node *n)
+{
+	const struct node *other;
+
+	for (u64 block = 0; block * RAFTBLK_BLOCK_SECTORS < n->rep.applied.volume_sectors; block++) {
+		bool alone = has_block(n, block);
+
+		for_each_member(other, n->group)
+			alone &= other == n || !has_block(other, block);
+		if (alone)
+			return true;
+	}
+	return false;
+}
+
 bool lost_here(const struct node *n, u64 sector)
 {
 	return is_listed(n, sector / RAFTBLK_BLOCK_SECTORS);

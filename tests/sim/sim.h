@@ -1106,6 +1106,7 @@ void hang_link(struct node *from, struct node *to);
 /* ---- lost.c: blocks that no member still has ---- */
 
 bool lost_is_any(u32 group, u64 sector, u32 nsect);
+bool lost_without(const struct node *n);
 bool lost_here(const struct node *n, u64 sector);
 u32 lost_overwrite(struct node *owner);
 void lost_give_up(const struct node *n);

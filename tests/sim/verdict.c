@@ -197,6 +197,17 @@ static void must_go_on(struct node *judge, const struct raftblk_verdict *v)
 		n->left_out = false;
 }
 
+/*
+ * A member that stores nothing may go down, also if it has the only copy of a block.  A read of
+ * that block waits for repair_ns with or without the member, and here that is longer than BOUND.
+ */
+static bool withholds_block(const struct node *n, const struct raftblk_verdict *v)
+{
+	int slot = raftblk_config_find(machines_of(n), n->id);
+
+	return !sim.set.shards && slot >= 0 && !(v->sound & (1U << slot)) && lost_without(n);
+}
+
 bool verdict_run(void)
 {
 	struct raftblk_verdict v;
@@ -220,7 +231,7 @@ bool verdict_run(void)
 	if (net_time_out())
 		sim_pass(ELECTION / 2);
 	judge = find_promise(&v);
-	if (!judge)
+	if (!judge || (!v.spare && withholds_block(judge, &v)))
 		return true;
 	COUNT(verdicts_tried);
 	if (v.grade != RAFTBLK_GRADE_OK)
