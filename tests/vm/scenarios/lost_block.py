@@ -3,7 +3,8 @@
 
 from rblab.compare import place
 
-from _common import DEVICE, VOLUME, caught_up, expect, finish, form, join, opens, voters, wait_gone
+from _common import (DEVICE, VOLUME, caught_up, expect, finish, form, join, opens, refused, voters,
+                     wait_gone)
 
 LAB = {'nodes': 3, 'disk': '96M'}
 TIMEOUT = 300
@@ -43,6 +44,10 @@ def run(lab):
     caught_up(lab)
     lost(lab, 1)
 
+    lab.say('no member may reboot, because it may be the last one with the block')
+    for node in lab:
+        refused(node, 'down --dry-run --wait 3s', 'blocks are missing')
+
     lab.say('another one leads: the block fails, and those beside it do not')
     n1.kill()
     wait_gone(lab, n1)
@@ -60,4 +65,6 @@ def run(lab):
     n1.raftblk('up', n1.device, timeout=120)
     caught_up(lab)
     lost(lab, 0)
+    for node in lab:
+        node.raftblk('down', '--dry-run', '--wait', '1min', timeout=120)
     finish(lab)
