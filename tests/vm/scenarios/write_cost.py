@@ -6,27 +6,19 @@ timers run out during a write.  So a write fits into one frame, and the cheapest
 several attempts counts.  On hosts with a load of 5 to 15, that differed by 3 % between runs.
 """
 
-import os
-
-from rblab import paths
-
 from _common import DEVICE, caught_up, expect, form
 
 LAB = {'nodes': 2, 'counted': True}
 TIMEOUT = 400
 
-STORED = os.path.join(paths.VM, 'write-cost.txt')
+# Instructions that the module executes for a write of 4 KiB, with two members and encryption, but
+# without those of the kernel's ciphers.  If a rise is worth it, put the new figure here, and the
+# reason into the commit.
+STORED = {'leader': 27660, 'follower': 18260}
 TOLERANCE = 0.07
 ATTEMPTS = 8
 WRITES = 200
 WRITE = f'dd if=/dev/zero of={DEVICE} bs=4k count={WRITES} oflag=direct conv=notrunc 2>/dev/null'
-
-
-def stored():
-    """{role: instructions}"""
-    with open(STORED, encoding='utf-8') as source:
-        lines = [line.split() for line in source if not line.startswith('#')]
-    return {role: int(count) for role, count, *_ in lines}
 
 
 def module(node):
@@ -58,14 +50,14 @@ def run(lab):
     holder.close_stdin()
     holder.wait(60)
 
-    limits, dearer = stored(), []
+    dearer = []
     for node in lab:
         role = 'leader' if node is leads else 'follower'
         least = min(each[node] for each in costs)
-        change = least / limits[role] - 1
+        change = least / STORED[role] - 1
         print(f'# {role}: {least:,.0f} instructions, {change:+.1%}; attempts:',
               *(f'{each[node]:,.0f}' for each in costs), flush=True)
         if change > TOLERANCE:
-            dearer.append(f'{role}: {least:,.0f}, not {limits[role]:,}')
-    expect('instructions of the module for a write, beside those in tests/vm/write-cost.txt '
+            dearer.append(f'{role}: {least:,.0f}, not {STORED[role]:,}')
+    expect('instructions of the module for a write, beside those stored in this scenario '
            '(`make profile SYSTEM=raftblk2 WORKLOAD=randwrite-qd1` says where they are)', dearer, [])
