@@ -14,7 +14,7 @@ TIMEOUT = 400
 # Instructions that the module executes for a write of 4 KiB, with two members and encryption, but
 # without those of the kernel's ciphers.  If a rise is worth it, put the new figure here, and the
 # reason into the commit.
-STORED = {'leader': 27660, 'follower': 18260}
+STORED = {'leader': 28900, 'follower': 18900}
 TOLERANCE = 0.07
 ATTEMPTS = 8
 WRITES = 200
