@@ -175,7 +175,8 @@ static void describe_copy(struct nl_volume *vol, struct volume *v, const struct 
 	vol->quorum = vol->electing <= SECOND;
 	vol->commit = v->index;
 	vol->config_index = v->index + (w.now <= v->changed_at + SECOND / 2);
-	if (asks_to_go()) {
+	/* A copy whose member has left does not know the present members. */
+	if (asks_to_go() && own) {
 		describe_peers(vol, v, n);
 	} else if (v->leader == n && group_is_led(v)) {
 		describe_leader(vol, v, &v->group);
