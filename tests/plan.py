@@ -205,9 +205,8 @@ ALL = Suite('all', [
     SEARCH,
     *(make(f'search-large/{model}', 'search', f'large MODELS={model}', 'search')
       for model in ('rights', 'votes')),
-    *(step for step in GUARDS if step.name not in ('package', 'planted')),
+    *(step for step in GUARDS if step.name != 'package'),
     Step('package', 'tests/package/run bookworm-backports', after='backports'),
-    sim('planted', 'planted ORACLE=1'),
     Step('bare-13', 'tests/bare trixie', machines=True),
     Step('oldest', 'tests/kernel/oldest'),
     Step('i386', 'tests/kernel/cross i386'),
