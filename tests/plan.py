@@ -47,6 +47,10 @@ def sim(name, targets):
     return make(name, 'sim', f'JOBS={JOBS} {targets}', 'sim-build')
 
 
+def tend(name, targets):
+    return make(name, 'tend', f'JOBS={JOBS} {targets}', 'tend-build')
+
+
 def selftests(name, words='', after=''):
     return Step(name, f'tests/kselftest/run {words}', after, True)
 
@@ -155,9 +159,9 @@ def scenarios(setting):
     return [name for name in all_names() if Scenario(name).settings[setting]]
 
 
-def in_parts(name, target, seeds):
+def in_parts(name, target, seeds, simulator=sim):
     """A run that is stopped loses one part at most."""
-    return [sim(f'{name}/{first}', f'{target} SEEDS={first}..{first + 1999}')
+    return [simulator(f'{name}/{first}', f'{target} SEEDS={first}..{first + 1999}')
             for first in range(1, seeds, 2000)]
 
 
@@ -222,5 +226,8 @@ ALL = Suite('all', [
     *in_parts('sim-snapshots', 'snapshots', 20000),
     *in_parts('sim-snapshots-witness', 'snapshots-witness', 20000),
     *in_parts('sim-backup', 'backup', 20000),
-    make('tend', 'tend', f'JOBS={JOBS} run witness directed planted SEEDS=20000 '
-                         'WITNESS_SEEDS=20000 DIRECTED_SEEDS=500')])
+    make('tend-build', 'tend', 'build'),
+    *in_parts('tend', 'run', 20000, tend),
+    *in_parts('tend-witness', 'run WITNESS=1', 20000, tend),
+    tend('tend-directed', 'directed DIRECTED_SEEDS=500'),
+    tend('tend-planted', 'planted')])
