@@ -9,11 +9,21 @@ static bool is_needed_by(struct node *n, struct volume *v)
 	       !group_can_serve(v, n);
 }
 
+/*
+ * A copy from an older image knows none of the present members.  Without the volume's record,
+ * nothing can tell its machine that the copy has left.  So the copy counts as a volume of its own.
+ */
+static bool is_stranded(const struct node *n, const struct volume *v)
+{
+	return v->orphan && !copy_member(v, n);
+}
+
 /* A volume that has stopped already does not go on either. */
 static bool all_go_on_without(struct node *n)
 {
 	for_each_volume(v)
-		if (n->copy[v->nr].state == COPY_UP && !group_can_serve(v, n))
+		if (n->copy[v->nr].state == COPY_UP &&
+		    (is_stranded(n, v) || !group_can_serve(v, n)))
 			return false;
 	return root_leaders(n);
 }
