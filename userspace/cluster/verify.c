@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "../../kernel/core/replica/admin/verify.h"
+#include "../lib/clock.h"
 #include "../lib/error.h"
 #include "../lib/json.h"
 #include "../lib/size.h"
@@ -17,6 +18,7 @@
 #include "verify.h"
 
 #define LOOK_MS		300		/* time between looks at the progress */
+#define BURST_MS	1000		/* signals within this time count as one */
 
 static void show_finding(struct nl_volume *vol, struct nl_finding *f)
 {
@@ -82,23 +84,31 @@ static void show_end(struct nl_volume *vol, struct nl_verify *v)
 
 static volatile sig_atomic_t interrupted;
 
-static void on_signal(int signal)
+/* timeout(1) sends its signal twice.  The second one must not leave the comparison running. */
+static void on_signal(int number)
 {
-	interrupted = signal;
+	static u64 first_at;
+
+	if (!interrupted) {
+		first_at = now_ms();
+	} else if (now_ms() - first_at > BURST_MS) {
+		signal(number, SIG_DFL);
+		raise(number);
+	}
+	interrupted = number;
 }
 
 /*
- * The module would go on without this command.  What is ignored stays so, as with nohup.  A second
+ * The module would go on without this command.  What is ignored stays so, as with nohup.  A later
  * signal ends the command at once.
  */
 void verify_catch_signals(void)
 {
 	static const int signals[] = { SIGINT, SIGTERM, SIGHUP };
-	const struct sigaction catch = {
-		.sa_handler = on_signal, .sa_flags = SA_RESTART | SA_RESETHAND,
-	};
+	struct sigaction catch = { .sa_handler = on_signal, .sa_flags = SA_RESTART };
 	struct sigaction old;
 
+	sigfillset(&catch.sa_mask);
 	for (size_t i = 0; i < ARRAY_SIZE(signals); i++) {
 		if (!sigaction(signals[i], NULL, &old) && old.sa_handler != SIG_IGN)
 			sigaction(signals[i], &catch, NULL);

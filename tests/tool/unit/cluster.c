@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Asking a member whether it is up. */
+/* Asking a member whether it is up, and ending a comparison. */
 #include <errno.h>
 #include <netinet/in.h>
+#include <signal.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "../../../userspace/cluster/ask.h"
+#include "../../../userspace/cluster/verify.h"
 #include "../../../userspace/lib/address.h"
 #include "unit.h"
 
@@ -52,4 +54,30 @@ void test_is_up(void)
 	      "before a rescue: a member with another version or key is up, too");
 	check(!is_up_if_refused(ENOENT, &why) && strstr(why, "rescued from this one"),
 	      "before a rescue: another volume may have been rescued from this one");
+}
+
+/* Return the status of a child that catches signals as 'verify' does, and sends itself some. */
+static int after_signals(int signals, useconds_t pause)
+{
+	pid_t child = fork();
+	int status = -1;
+
+	if (!child) {
+		verify_catch_signals();
+		while (signals--) {
+			raise(SIGTERM);
+			usleep(pause);
+		}
+		_exit(!verify_is_interrupted());
+	}
+	waitpid(child, &status, 0);
+	return status;
+}
+
+void test_verify_signals(void)
+{
+	int status = after_signals(100, 300000);
+
+	check(WIFSIGNALED(status) && WTERMSIG(status) == SIGTERM, "verify: a later signal ends it");
+	check(!after_signals(2, 0), "verify: it outlives both signals of timeout(1), to clean up");
 }

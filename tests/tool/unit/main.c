@@ -105,6 +105,7 @@ int main(int argc, char **argv)
 	test_service_pause();
 	test_service_once();
 	test_is_up();
+	test_verify_signals();
 	test_news();
 	test_backup_rules();
 	test_placement();

@@ -66,6 +66,7 @@ bool jobs_never_wait(void);
 
 /* cluster.c */
 void test_is_up(void);
+void test_verify_signals(void);
 
 /* warden.c */
 int run_warden(const char *ms, char *const argv[]);
