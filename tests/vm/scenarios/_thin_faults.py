@@ -39,12 +39,13 @@ def go_round(node, device):
              timeout=120)
 
 
-def _fail_writes(node, metadata):
-    """The first block stays writable.  Otherwise the thin pool would fail all requests."""
+def _fail_writes(node, metadata, whole=False):
+    """The first block stays writable, unless whole is set.  Then reads fail too."""
     for line in node.run(f'dmsetup table {metadata}').out.splitlines():
         at, sectors, _, _, start = line.split()
-        spared = 4096 if at == '0' else 0
-        node.disks[0].ask(f'fail {int(start) * 512 + spared} {int(sectors) * 512 - spared} w')
+        spared = 4096 if at == '0' and not whole else 0
+        node.disks[0].ask(f'fail {int(start) * 512 + spared} {int(sectors) * 512 - spared} '
+                          f'{"rw" if whole else "w"}')
 
 
 def drop_next_write(lab, node, thin_pool, metadata, write_one):
@@ -71,15 +72,16 @@ def thin_state(node, name):
     return [word for word in words if word in ('rw', 'ro', 'Fail', 'needs_check')]
 
 
-def fail_commit(node, name):
-    """A commit fails.  The superblock can be written, so it gets the flag needs_check.
+def fail_commit(node, name, whole=False):
+    """A commit fails.  If the superblock can be written, it gets the flag needs_check.
 
     name: the thin pool's mapped device, without the suffix of its parts
+    whole: no metadata can be read or written, so the thin pool fails all I/O from then on
     """
-    _fail_writes(node, f'{name}_tmeta')
+    _fail_writes(node, f'{name}_tmeta', whole)
     node.run(f'dmsetup message {name}-tpool 0 create_thin 1000', check=False)
     node.disks[0].ask('good')
-    expect('the thin pool', thin_state(node, name), ['ro', 'needs_check'])
+    expect('the thin pool', thin_state(node, name), ['Fail'] if whole else ['ro', 'needs_check'])
 
 
 @contextmanager

@@ -41,6 +41,11 @@ def await_stop(lab, node):
     lab.wait(lambda: node.status(VOLUME)['fault'], 60, f'{node.name} to stop')
 
 
+def status_names_page(node):
+    said = node.raftblk('status', VOLUME, check=False).out
+    expect(f'status names the page, in {said!r}', PAGE in said)
+
+
 def zeroing_ends_while_down(n1):
     n1.raftblk('down', VOLUME)
     lvm(n1, f'lvchange --zero n {GROUP}/thin')
@@ -59,8 +64,7 @@ def write_is_dropped(lab):
     await_stop(lab, n1)
     expect('n1 reads the write', holds(n1, DEVICE, 20, 'a'))
     expect('n2 reads the write', holds(n2, DEVICE, 20, 'a'))
-    expect('status names the page', 'recovery-thin.md' in
-           n1.raftblk('status', VOLUME, check=False).out)
+    status_names_page(n1)
 
 
 def repair(lab):
@@ -68,8 +72,11 @@ def repair(lab):
     n1, n2, _ = lab
     old_id = n1.status(VOLUME)['node_id']
     *lines, join = (command for _, command in commands('Replace the member', PAGE))
+    # A thin pool that fails all I/O takes no mark.  Then only the repair leaves a trace.
+    marked = _thin_faults.thin_state(n1, f'{GROUP}-thin') != ['Fail']
     repaired = _thin_faults.type_repair(n1, lines, timeout=300)
-    refused(n1, f'up {THIN}', 'may have lost data')
+    if marked or repaired:
+        refused(n1, f'up {THIN}', 'may have lost data')
     join = join.replace('--replace 1', f'--replace {old_id}')
     type_on(n1, f'{join} --token {n2.raftblk("token", VOLUME).out.strip()}', timeout=300)
     await_ok(n1, 120)
@@ -86,6 +93,17 @@ def repair_crashes(lab):
     with _thin_faults.crashing_repair(n1):
         expect('the repair succeeds', repair(lab), False)
     expect('the last write is there', holds(n1, DEVICE, 22, 'c'))
+
+
+def all_io_fails(lab):
+    """In this mode, the device mapper does not say which thin pool a device is in."""
+    n1 = lab.node(1)
+    _thin_faults.fail_commit(n1, f'{GROUP}-thin', whole=True)
+    write(n1, DEVICE, 23, 'd')
+    await_stop(lab, n1)
+    status_names_page(n1)
+    repair(lab)
+    expect('the last write is there', holds(n1, DEVICE, 23, 'd'))
 
 
 def zeroing_ends_while_up(lab):
@@ -131,5 +149,6 @@ def run(lab):
     write_is_dropped(lab)
     repair(lab)
     repair_crashes(lab)
+    all_io_fails(lab)
     zeroing_ends_while_up(lab)
     repair_while_down(lab.node(1))
