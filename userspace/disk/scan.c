@@ -114,6 +114,18 @@ int home_compare(const struct copy *a, const struct copy *b)
 	return a->at_home - b->at_home;
 }
 
+/*
+ * LVM adds a suffix to the UUID of each device that is not for users.  A thin pool is one, and it
+ * begins with the first chunk of some thin volume, which may be a member's superblock.
+ */
+static bool is_internal_to_lvm(dev_t rdev)
+{
+	char uuid[256];
+
+	read_attribute(rdev, "dm/uuid", uuid, sizeof(uuid));
+	return !fnmatch("LVM-*-*", uuid, 0);
+}
+
 /* Like the udev rule, leave out devices that never come up automatically. */
 static bool is_candidate(const char *name, dev_t rdev)
 {
@@ -125,7 +137,7 @@ static bool is_candidate(const char *name, dev_t rdev)
 			return false;
 	}
 	/* A device that is built on this one shows the same content. */
-	return !device_holder(rdev, who, sizeof(who));
+	return !is_internal_to_lvm(rdev) && !device_holder(rdev, who, sizeof(who));
 }
 
 /*

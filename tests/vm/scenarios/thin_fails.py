@@ -55,6 +55,16 @@ def zeroing_ends_while_down(n1):
     await_ok(n1)
 
 
+def only_thin_pool_is_active(n1):
+    """The thin pool's own device begins with the member's first chunk, but it is no member."""
+    n1.raftblk('down', VOLUME)
+    lvm(n1, f'lvchange -an {GROUP}/{VOLUME}')
+    refused(n1, f'up {VOLUME}', 'no member of volume')
+    lvm(n1, f'lvchange -ay {GROUP}/{VOLUME}')
+    n1.raftblk('up', VOLUME, '--force', '--yes')
+    await_ok(n1)
+
+
 def write_is_dropped(lab):
     """No tend runs, so only the module can notice."""
     n1, n2, _ = lab
@@ -146,6 +156,7 @@ def run(lab):
     lab.allow(*_thin_faults.SAYS, *_shards.REMOVED_SAYS, r'starts on /dev/mapper/')
     form(lab)
     zeroing_ends_while_down(lab.node(1))
+    only_thin_pool_is_active(lab.node(1))
     write_is_dropped(lab)
     repair(lab)
     repair_crashes(lab)
