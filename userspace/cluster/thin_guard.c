@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <errno.h>
+#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -11,6 +12,8 @@
 #include "../disk/home.h"
 #include "../lib/clock.h"
 #include "../lib/error.h"
+#include "../lib/file.h"
+#include "../lib/text.h"
 #include "../module/command.h"
 #include "../module/observe.h"
 #include "../module/volume.h"
@@ -47,15 +50,30 @@ static void mark_suspect(const char *path)
 	device_close(&dev);
 }
 
-static int check_repairs(const char *path)
+static int count_repairs(const char *path, bool starts)
 {
 	struct home_disk d;
-	int repairs;
 
-	if ((!device_is_thin(path) && device_thin_health(path) != THIN_NOT_ZEROING) ||
-	    !home_describe(path, &d) || raftblk_super_in_pool(&d.super))
-		return EXIT_OK;
-	repairs = thin_count_repairs(path, &d.super);
+	if (!device_is_in_thin_pool(path) || !home_describe(path, &d) ||
+	    raftblk_super_in_pool(&d.super))
+		return 0;
+	return thin_count_repairs(path, &d.super, starts);
+}
+
+bool thin_guard_sees_repair(const char *path)
+{
+	int repairs = count_repairs(path, false);
+
+	if (repairs)
+		fprintf(stderr, "%s counts as suspect, because %s thin pool was repaired.\n", path,
+			repairs < 0 ? "LVM does not tell whether its" : "its");
+	return repairs;
+}
+
+static int check_repairs(const char *path)
+{
+	int repairs = count_repairs(path, true);
+
 	if (!repairs)
 		return EXIT_OK;
 	if (repairs < 0)
@@ -83,6 +101,19 @@ int thin_guard_start(const char *path)
 			    "run 'raftblk up' again", path);
 	default:
 		return check_repairs(path);
+	}
+}
+
+void thin_guard_tell_unreadable(void)
+{
+	glob_t names __globfree = find_paths("/sys/block/dm-*/dm/name");
+	char name[NAME_MAX];
+
+	for (size_t i = 0; i < names.gl_pathc; i++) {
+		if (read_first_line(names.gl_pathv[i], name, sizeof(name)) &&
+		    device_thin_fails_all(FORMAT("/dev/mapper/%s", name)))
+			fprintf(stderr, "/dev/mapper/%s cannot be searched, because its thin pool has failed; "
+				"see " DOCUMENTS "/recovery-thin.md.\n", name);
 	}
 }
 

@@ -12,6 +12,15 @@
 /* May the member on @path start?  Return EXIT_OK, or an exit code after an error message. */
 int thin_guard_start(const char *path);
 
+/*
+ * May a repair that no start has noticed have cost the member on @path data?  If so, say why.  This
+ * is for commands that take a member's data without starting it.  It writes nothing.
+ */
+bool thin_guard_sees_repair(const char *path);
+
+/* Name the thin volumes on which a search for members can read nothing. */
+void thin_guard_tell_unreadable(void);
+
 /* Make the member @vol suspect if its thin pool has gone wrong. */
 struct nl_volume;
 void thin_guard_look(struct nl *nl, struct nl_volume *vol);

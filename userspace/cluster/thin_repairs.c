@@ -33,7 +33,7 @@ static int add_repairs(char line[LINE_BYTES], const struct vg *vg, const char *p
 	return member ? added : -1;
 }
 
-int thin_count_repairs(const char *path, const struct raftblk_super *s)
+int thin_count_repairs(const char *path, const struct raftblk_super *s, bool starts)
 {
 	char file[PATH_MAX], line[LINE_BYTES], noted[LINE_BYTES];
 	struct vg vg;
@@ -46,6 +46,8 @@ int thin_count_repairs(const char *path, const struct raftblk_super *s)
 		 UUID_TEXT(s->incarnation));
 	if (read_first_line(file, noted, sizeof(noted)) && !strncmp(noted, line, strlen(line)))
 		return add_repairs(noted, &vg, path);
+	if (!starts)
+		return 0;
 	if (add_repairs(line, &vg, path) < 0)
 		return -1;
 	text_add(line, sizeof(line), "\n");

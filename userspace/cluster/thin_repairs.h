@@ -11,9 +11,10 @@
 #include "../../kernel/core/format/meta.h"
 
 /*
- * Call this before each start of the member @s on the thin volume @path.  Return the number of new
- * repairs, or -1 if LVM does not tell.  A thin volume that is not LVM's has none.
+ * Return the number of new repairs below the member @s on the thin volume @path, or -1 if LVM does
+ * not tell.  A thin volume that is not LVM's has none.  Each start calls this with @starts set, and
+ * the first start writes the file.
  */
-int thin_count_repairs(const char *path, const struct raftblk_super *s);
+int thin_count_repairs(const char *path, const struct raftblk_super *s, bool starts);
 
 #endif /* RAFTBLK_TOOL_THIN_REPAIRS_H */

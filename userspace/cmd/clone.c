@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "../cluster/member.h"
+#include "../cluster/thin_guard.h"
 #include "../disk/home.h"
 #include "../disk/rescue.h"
 #include "../lib/confirm.h"
@@ -80,7 +81,7 @@ static int clone_device(struct device *dev, const struct args *a, struct find *f
 static int run_clone(const struct args *a)
 {
 	const char *path = a->pos[0];
-	struct find f __find_release = { };
+	struct find f __find_release = { .repaired = thin_guard_sees_repair(path) };
 	struct device dev;
 	int ret = device_claim(&dev, path, a->opt[OPT_FORCE]) ?: clone_device(&dev, a, &f);
 	const char *name = f.super.name;

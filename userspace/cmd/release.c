@@ -2,6 +2,7 @@
 /* release: make a plain device of a member, with the data of the volume on it. */
 #include <stdio.h>
 
+#include "../cluster/thin_guard.h"
 #include "../disk/home.h"
 #include "../disk/move.h"
 #include "../disk/release.h"
@@ -99,10 +100,12 @@ static int tell_unfinished(const struct device *dev, int ret, bool force)
 static int release(struct device *dev, const struct args *a, struct find *f)
 {
 	bool force = a->opt[OPT_FORCE];
-	int ret = (force ? EXIT_OK : home_refuse_reused(dev)) ?: read_disk(dev, true, f) ?:
-		  find_refuse_pooled(dev, f, "attach a volume, and copy its data to another device") ?:
-		  check_kind(dev, f) ?: check_whole(dev, f, force);
+	int ret;
 
+	f->repaired = thin_guard_sees_repair(dev->path);
+	ret = (force ? EXIT_OK : home_refuse_reused(dev)) ?: read_disk(dev, true, f) ?:
+	      find_refuse_pooled(dev, f, "attach a volume, and copy its data to another device") ?:
+	      check_kind(dev, f) ?: check_whole(dev, f, force);
 	/* A retired member was asked about before. */
 	if (!ret && !a->opt[OPT_YES] && !(f->super.incompat & RAFTBLK_RETIRED))
 		ret = confirm(dev, f);

@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "../cluster/member.h"
+#include "../cluster/thin_guard.h"
 #include "../disk/claim.h"
 #include "../disk/device.h"
 #include "../disk/home.h"
@@ -32,6 +33,7 @@ static int open_disk(const struct rescue_request *q, struct find *f)
 	if (ret)
 		return ret;
 	f->new_log = q->log_device;
+	f->repaired = thin_guard_sees_repair(q->path);
 	ret = change && !q->force ? home_refuse_reused(&dev) : EXIT_OK;
 	ret = ret ?: read_disk(&dev, change, f) ?: find_refuse_pooled(&dev, f, "run this command again");
 	if (!ret)

@@ -11,7 +11,8 @@ static int run_tend(struct target *t, const struct args *a)
 	(void)a;
 	if (t->kind == TARGET_SHARDS)
 		return shards_tend(t->nl, t->name);
-	if (t->kind == TARGET_PLAIN && device_is_in_thin_pool(t->vol->path))
+	if (t->kind == TARGET_PLAIN &&
+	    (device_is_in_thin_pool(t->vol->path) || device_thin_fails_all(t->vol->path)))
 		return thin_guard_run(t->vol->name);
 	/* This also says what is wrong with any other name. */
 	target_set_name(t, t->typed);

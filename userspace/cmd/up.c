@@ -9,6 +9,7 @@
 #include "../cluster/attached.h"
 #include "../cluster/comeback.h"
 #include "../cluster/member.h"
+#include "../cluster/thin_guard.h"
 #include "../disk/advice.h"
 #include "../disk/device.h"
 #include "../disk/first_tell.h"
@@ -282,6 +283,8 @@ static int bring_up_found(struct nl *nl, const char *name, const struct args *a)
 	/* A copy of its disk may have been refused. */
 	if (name && ups)
 		return EXIT_OK;
+	if (!tried)
+		thin_guard_tell_unreadable();
 	if (!tried && name)
 		return refuse_not_found(found, name);
 	/* Each member that has failed has said why. */

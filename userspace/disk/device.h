@@ -125,6 +125,9 @@ enum thin_health {
 
 enum thin_health device_thin_health(const char *path);
 
+/* Is @path in a thin pool that fails all I/O?  Then device_is_in_thin_pool() is false. */
+bool device_thin_fails_all(const char *path);
+
 /* Return -1, or a file that poll() finds readable once any mapped device has changed. */
 int device_mapper_watch(void);
 

@@ -268,6 +268,7 @@ static void take_identity(const struct device *dev, struct find *f, const u8 *uu
 	f->vote.generation += NEWER;
 	memcpy(f->super.uuid, uuid, sizeof(f->super.uuid));
 	f->super.compat &= ~RAFTBLK_SUSPECT;
+	f->repaired = false;
 	secrets_new(&f->super.secrets);
 	home_here(dev->path, &f->super.home);
 }

@@ -23,6 +23,7 @@
  * @config: the configuration that is in force after @last
  * @in_part: set by the caller: go on if the votes are lost, or the place map lacks data
  * @data_only: set by the caller: the member will not start again, so it needs no sections
+ * @repaired: set by the caller: a repair of its thin pool may have dropped blocks
  * @lacks_vote: both votes are lost, and @vote is made up
  * @remains, @map_damage: NULL, or what remains of the place map, and what is wrong with it
  */
@@ -44,6 +45,7 @@ struct find {
 	struct raftblk_config config;
 	bool in_part;
 	bool data_only;
+	bool repaired;
 	bool lacks_vote;
 	struct remains *remains;
 	const char *map_damage;
@@ -118,7 +120,7 @@ int make_founder(const struct device *dev, struct find *f, const u8 *uuid, const
 
 static inline bool find_is_suspect(const struct find *f)
 {
-	return f->super.compat & RAFTBLK_SUSPECT;
+	return f->repaired || f->super.compat & RAFTBLK_SUSPECT;
 }
 
 /* As far as the copy knows: has it been removed, or has it never caught up? */

@@ -119,16 +119,21 @@ bool device_is_in_thin_pool(const char *path)
 	return thin_find(path, &t);
 }
 
-/*
- * The status of a pool has its mode.  It is only "Fail" or "Error" if the metadata is unreadable.
- * In the mode "Fail", that word also stands in place of each thin device's arguments.
- */
+/* In the mode "Fail", that word stands in place of each thin device's arguments. */
+bool device_thin_fails_all(const char *path)
+{
+	struct dm_answer a;
+
+	return dm_is(block_number(path), "thin", DM_STATUS_TABLE_FLAG, &a) && !strcmp(a.text, "Fail");
+}
+
+/* The status of a pool has its mode.  It is only "Fail" or "Error" if the metadata is unreadable. */
 enum thin_health device_thin_health(const char *path)
 {
 	struct dm_answer a;
 	struct thin t;
 
-	if (dm_is(block_number(path), "thin", DM_STATUS_TABLE_FLAG, &a) && !strcmp(a.text, "Fail"))
+	if (device_thin_fails_all(path))
 		return THIN_FAILED;
 	if (!thin_find(path, &t) || !dm_is(t.pool, "thin-pool", DM_NOFLUSH_FLAG, &a))
 		return may_be_thin(block_number(path)) ? THIN_UNKNOWN : THIN_HEALTHY;

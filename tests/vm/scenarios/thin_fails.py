@@ -77,13 +77,15 @@ def write_is_dropped(lab):
     status_names_page(n1)
 
 
-def repair(lab):
+def repair(lab, while_down=lambda: None):
     """The page says to go on if thin_repair crashes.  Return False then."""
     n1, n2, _ = lab
     old_id = n1.status(VOLUME)['node_id']
-    *lines, join = (command for _, command in commands('Replace the member', PAGE))
+    down, *lines, join = (command for _, command in commands('Replace the member', PAGE))
     # A thin pool that fails all I/O takes no mark.  Then only the repair leaves a trace.
     marked = _thin_faults.thin_state(n1, f'{GROUP}-thin') != ['Fail']
+    type_on(n1, down, timeout=300)
+    while_down()
     repaired = _thin_faults.type_repair(n1, lines, timeout=300)
     if marked or repaired:
         refused(n1, f'up {THIN}', 'may have lost data')
@@ -112,7 +114,15 @@ def all_io_fails(lab):
     write(n1, DEVICE, 23, 'd')
     await_stop(lab, n1)
     status_names_page(n1)
-    repair(lab)
+    tend = n1.spawn(f'raftblk tend {VOLUME}')
+    lab.sleep(2)
+
+    def while_down():
+        expect('the exit code of tend', tend.wait(120).rc, 0)
+        refused(n1, f'up {THIN}', PAGE)
+        refused(n1, f'up {VOLUME}', PAGE)
+
+    repair(lab, while_down)
     expect('the last write is there', holds(n1, DEVICE, 23, 'd'))
 
 
@@ -142,10 +152,15 @@ def repair_while_down(n1):
     """As if thin_check had failed at boot.  The first repair is older than this member."""
     n1.raftblk('down', VOLUME)
     lvm(n1, f'lvcreate --size 4M --name thinner_meta0 {GROUP}')
+    refused(n1, f'rescue {THIN} --yes', 'nothing has to be rescued')
     up(n1, THIN)
     before = set(logical_volumes(n1))
     for _, command in commands('Replace the member', PAGE)[:-1]:
         type_on(n1, command, timeout=300)
+    for verb in 'rescue', 'release', f'clone --addr {n1.address}':
+        refused(n1, f'{verb} {THIN} --yes', 'may have holes')
+    said = n1.raftblk('rescue', THIN, '--dry-run', check=False).out
+    expect(f'a dry run names the holes, in {said!r}', 'thin pool has dropped' in said)
     refused(n1, f'up {THIN}', 'its thin pool was repaired')
     old_metadata, = set(logical_volumes(n1)) - before
     lvm(n1, f'lvremove --yes {GROUP}/{old_metadata}')
