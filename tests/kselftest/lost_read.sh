@@ -47,11 +47,20 @@ find_bd vol
 soon "state" is_ok
 check "and the block can be read" look 1024
 
+# An open for writing, or a read outside the hole, may wait for a moment as well.
+stuck()
+{
+	for _ in 1 2 3 4 5 6 7 8 9 10; do
+		waits || return 1
+		usleep 300000
+	done
+}
+
 # Whoever may write waits for the disk, at the latest when the device is closed.
 closes() { [ -d /proc/$killed ] && [ -z "$(ls /proc/$killed/fd 2> /dev/null)" ]; }
 must dmsetup suspend --noflush --nolockfs hole
 dd if="$BD" of=/dev/null bs=4k count=1 skip=1026 3<> "$BD" 2> $TMP/killed & killed=$!
-soon "a writer reads" waits
+soon "a writer reads" stuck
 kill -KILL $killed
 soon "its last close waits" closes
 check "down by force" raftblk down vol --force
@@ -73,14 +82,6 @@ must mount -o ro "$BD" /mnt/vol
 must dd if=/mnt/vol/file of=/dev/null bs=1M iflag=direct
 must dmsetup suspend --noflush --nolockfs hole
 cat /mnt/vol/file > /dev/null 2> $TMP/killed & killed=$!
-# The blocks before the hole are read without trouble, but that may take a moment as well.
-stuck()
-{
-	for _ in 1 2 3 4 5 6 7 8 9 10; do
-		waits || return 1
-		usleep 300000
-	done
-}
 soon "a file is read" stuck
 kill -KILL $killed
 soon "it can be killed" ended
