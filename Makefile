@@ -107,7 +107,7 @@ demo-shards: lab-build		## five machines share one volume's shards; one is lost 
 check: check-deps		## unit tests, traces, searches, the tool and 200 seeds; no VM; ends with a count
 	@tests/run --check
 
-test: test-deps			## most of make check, some selftests, and some clusters of VMs; ends with a count
+test: test-deps			## the quick part of make check, some selftests, and some clusters of VMs; ends with a count
 	@tests/run
 
 test-all: deps			## everything, for hours; goes on where it stopped; MINUTES=N; REST=1: only what failed or never ran

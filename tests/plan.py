@@ -83,16 +83,17 @@ def tool_tests(name, scripts):
     return Step(name, 'tests/tool/run --short ' + ' '.join(f'{each}.sh' for each in scripts))
 
 
-# The slowest scripts.  As a step of their own, they use a second processor.
-SLOW_SCRIPTS = 'adopt convert large_writes witness'.split()
+SLOW_SCRIPTS = 'adopt alerts convert large_writes witness'.split()
+TOOL = tool_tests('tool', other_scripts('tool', SLOW_SCRIPTS))
 
+# `make check` and CI run these.  `make test` has only a sample of the random histories.
 WITHOUT_MACHINES = [
-    tool_tests('tool', other_scripts('tool', SLOW_SCRIPTS)),
     tool_tests('tool-slow', SLOW_SCRIPTS),
     UNIT,
     SIM_BUILD,
     sim('sim', 'run SEEDS=200'),
-    TRACE]
+    TRACE,
+    SEARCH]
 
 GUARDS = [
     Step('lint', 'tests/lint/run'),
@@ -109,7 +110,7 @@ GUARDS = [
     make('search-planted', 'search', f'JOBS={JOBS} planted -j1', 'search')]
 
 CHECK = Suite(
-    'check', [Step('build', f'{MAKE} tool && {HELPERS}'), *WITHOUT_MACHINES, SEARCH],
+    'check', [Step('build', f'{MAKE} tool && {HELPERS}'), TOOL, *WITHOUT_MACHINES],
     leaves='virtual machines to `make test`, and the driver for Kubernetes to CI')
 
 # The main promises of a block device.  CI runs all other selftests, and so each new one.
@@ -122,16 +123,19 @@ TEST = Suite(
     [BUILD_ALL, *short('ocfs2 shards pool_readme'),
      selftests('kselftest', f'--short {" ".join(FIRST_SELFTESTS)}'),
      *short('paxos'),
-     *WITHOUT_MACHINES],
-    leaves='most selftests and scenarios, the searches, the driver for Kubernetes, other kernels, '
-           'lint, packages, upgrades and long simulations to `make test-all`',
-    budget=660)
+     TOOL,
+     make('unit', 'unit', 'run UNIT_RUNS=25'),
+     SIM_BUILD,
+     sim('sim', 'run SEEDS=50')],
+    leaves='most selftests and scenarios, the slow tests of the tool, the traces and searches, the '
+           'driver for Kubernetes, other kernels, lint, packages, upgrades and long simulations to '
+           '`make test-all`',
+    budget=580)
 
 # .ci/run runs this after TEST, so much is built already.
 CI = Suite(
     'ci',
-    [BUILD_ALL, SIM_BUILD, TRACE, SEARCH,
-     make('unit', 'unit', 'all'),
+    [BUILD_ALL, *WITHOUT_MACHINES,
      selftests('kselftest-rest', f'--short {" ".join(OTHER_SELFTESTS)}'),
      *short('stored_images failover pool_cache lock read_repair backup_proof power_cut_all '
             'tampering clients partition_leader fence second_opener'),
