@@ -130,7 +130,7 @@ TEST = Suite(
     leaves='most selftests and scenarios, the slow tests of the tool, the traces and searches, the '
            'driver for Kubernetes, other kernels, lint, packages, upgrades and long simulations to '
            '`make test-all`',
-    budget=580)
+    budget=545)
 
 # .ci/run runs this after TEST, so much is built already.
 CI = Suite(
