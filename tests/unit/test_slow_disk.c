@@ -122,6 +122,6 @@ REPLICA_TEST(slow_service, "a service without a lease gets leadership, however s
 	hand_over();
 	timed_pass(20000);
 	W1->rep.ini.owner.wary = true;
-	timed_pass(3000);
+	timed_pass(1500);
 	check(raft_leads(&W1->rep.raft) && !says_slow(W2, 1));
 }

@@ -415,6 +415,8 @@ void raftblk_receive_health(struct raftblk_replica *rep, u32 slot, struct raftbl
 		if (rep->raft.peer[slot].incomplete)
 			progress_decode(&health_get(rep, m->from)->progress, w);
 	} else if (m->from == rep->raft.leader && !is_report(m)) {
+		/* The leader's own row replaces what it has reported as a follower. */
+		health_get(rep, m->from)->said = 0;
 		for (i = 0; i < m->nr; i++)
 			health_decode(rep, &w[i]);
 	}
