@@ -57,6 +57,43 @@ REPLICA_TEST(list_hurries, "a follower applies what a member needs that asks for
 	check(sent(RAFTBLK_MSG_LIST_RESP).status == EAGAIN);
 }
 
+REPLICA_TEST(serve_hurries, "entries do not gather between the requests of a slow member")
+{
+	struct raftblk_entry e = { .op = RAFTBLK_OP_ZERO, .nsect = 1, .term = 1 };
+	struct raftblk_msg append = { .type = RAFTBLK_MSG_APPEND, .index = 3, .log_term = 1,
+				      .nr = 1, .ent = &e, .append.commit = 4 };
+
+	follow(3);
+	W1->rep.params.apply_wait_ns = 1000 * MS;
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .index = 3, .ctx = 7 }, 3);
+	check(sent(RAFTBLK_MSG_DATA).ctx == 7);
+	pass(400);
+	tell(append, 2);
+	check(W1->rep.applied.index == 4);
+	/* The catch-up has ended. */
+	pass(700);
+	append.index = 4;
+	append.append.commit = 5;
+	tell(append, 2);
+	check(W1->rep.raft.commit == 5 && W1->rep.applied.index == 4);
+}
+
+/* A follower that has applied more than the leader cannot answer for a chunk that changes often. */
+REPLICA_TEST(verify_gathers, "entries do gather between the requests of a verify")
+{
+	struct raftblk_entry e = { .op = RAFTBLK_OP_ZERO, .nsect = 1, .term = 1 };
+
+	follow(3);
+	W1->rep.params.apply_wait_ns = 1000 * MS;
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_VERIFY_REQ, .index = 3, .ctx = 7,
+				   .verify.chunk = 1 }, 2);
+	check(sent(RAFTBLK_MSG_VERIFY_RESP).ctx == 7);
+	pass(100);
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .index = 3, .log_term = 1, .nr = 1,
+				   .ent = &e, .append.commit = 4 }, 2);
+	check(W1->rep.raft.commit == 4 && W1->rep.applied.index == 3);
+}
+
 static u32 served(void)
 {
 	return W1->count[RAFTBLK_ACT_CHUNK_SERVE];

@@ -139,6 +139,12 @@ void raftblk_receive_fetch(struct raftblk_replica *rep, u32 slot, struct raftblk
 	s->skip = m->fetch.skip;
 	s->repair = m->fetch.lost;
 	/*
+	 * Apply hurries while a request is here.  A slow member leaves gaps between its requests.
+	 * Entries that gathered in a gap would all be written at once, and hold up the log.
+	 */
+	if (!s->repair)
+		raftblk_apply_hurry(rep);
+	/*
 	 * Before the last restart, this member may have applied entries that it has not applied
 	 * again yet.  The data area includes them, but the tag would not.  For a repair, apply them
 	 * first.  Otherwise the requester could show their data to users before it has the entries.
