@@ -15,6 +15,7 @@ void speed_setup(struct setup *s)
 	if (!s->adapts)
 		return;
 	p->apply_lead = usual.apply_lead;
+	p->gather_bytes = usual.gather_bytes;
 	p->lend_sectors = usual.lend_sectors;
 	p->slow_ns = 2 * p->raft.election_ns;
 	p->round_ns = s->disk_min;

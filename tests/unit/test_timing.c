@@ -51,6 +51,40 @@ REPLICA_TEST(no_slices, "overwrites of a thin volume go one by one, also after n
 	}
 }
 
+/* The disk takes a slice in parts, so one record after the other waits behind it. */
+static void on_thin_with_short_queue(struct raftblk_replica_params *p)
+{
+	on_thin(p);
+	p->apply_bytes = 16 << 10;
+}
+
+REPLICA_TEST(slices_end, "records that wait behind a slice are no reason for more slices")
+{
+	timed_start((struct timed_disk){ .serve = 1, .write = 2, .commit = 10 },
+		    on_thin_with_short_queue);
+	check(commits_of_100() <= 40);
+	for_each_world(w)
+		timed_disk[w->id].commit = 0;
+	timed_load(W1, WRITE, 1, 2000);
+	for (u32 i = 0; i < 200; i++) {
+		timed_load(W1, WRITE, 1, 1);
+		check(!W3->rep.timing.sliced_bytes);
+	}
+}
+
+REPLICA_TEST(slices_stall, "a disk that stalls once gets no slices, however many records wait")
+{
+	timed_start((struct timed_disk){ .write = 2 }, on_thin);
+	timed_load(W1, WRITE, 1, 1000);
+	timed_disk[3].serve = 10;
+	timed_load(W1, WRITE, 1, 1);
+	timed_disk[3].serve = 0;
+	for (u32 i = 0; i < 20; i++) {
+		timed_load(W1, WRITE, 1, 1);
+		check(!W3->rep.timing.sliced_bytes);
+	}
+}
+
 REPLICA_TEST(ring_new, "a new ring on a thin volume gets its chunks in large steps")
 {
 	timed_start((struct timed_disk){ .write = 1, .chunk = 10 }, on_thin);
@@ -158,5 +192,33 @@ REPLICA_TEST(rounds_burst, "a write that follows a burst does not wait for more"
 		timed_load(W1, WRITE, 16, 1);
 		timed_load(W1, WRITE, 1, 1);
 		check(W1->rep.timing.flush_ns && timed_longest_ms == 21);
+	}
+}
+
+/* Return W1's records for 1,000 writes at depth 16, in the steady state. */
+static u32 records_of_1000(u32 gather_bytes)
+{
+	u32 writes;
+
+	for_each_world(w)
+		w->rep.params.gather_bytes = gather_bytes;
+	timed_load(W1, WRITE, 16, 1000);
+	W1->count[RAFTBLK_ACT_LOG_WRITE] = 0;
+	writes = timed_load(W1, WRITE, 16, 4000);
+	return W1->count[RAFTBLK_ACT_LOG_WRITE] * 1000 / writes;
+}
+
+REPLICA_TEST(busy_disk, "on a disk that is at its limit, more writes share a record")
+{
+	timed_start((struct timed_disk){ .serve = 1 }, NULL);
+	check(records_of_1000(W1->params.gather_bytes) < records_of_1000(0) * 9 / 10);
+}
+
+REPLICA_TEST(far_disk, "on a disk that is slow but not busy, no record waits for another")
+{
+	timed_start((struct timed_disk){ .write = 8 }, NULL);
+	for (u32 i = 0; i < 200; i++) {
+		timed_load(W1, WRITE, 16, 1);
+		check(!W1->rep.timing.is_busy);
 	}
 }

@@ -330,7 +330,8 @@ static bool log_write_next(struct raftblk_replica *rep, struct raftblk_action *a
 	struct raftblk_log_write *w;
 
 	if (raftblk_catchup_drains(rep) || !raftblk_feature_is_marked(rep) ||
-	    !raftblk_vote_covers_log(rep))
+	    !raftblk_vote_covers_log(rep) ||
+	    (rep->timing.is_busy && raftblk_timing_record_waits(rep)))
 		return false;
 	if (rep->once && rep->log.staged != rep->log.last)
 		rep->once->spares.needed = raftblk_switch_needed(rep);

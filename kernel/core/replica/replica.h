@@ -36,9 +36,10 @@ struct raftblk_replica;
  * @apply_wait_ns: committed entries are applied when no more have come for this long.  They are
  *	applied at once if there are many, or if somebody waits until they are applied
  * @apply_hurry_ns: for this long, entries are applied at once when memory was short, or a member
- *	has asked for a list of chunks to catch up
+ *	has asked for chunks or for a list of them
  * @apply_bytes: no further entry is written to the data area while this many bytes are under way
  * @apply_lead: a batch is written faster than the next one gathers, by one part in 2 ** @apply_lead
+ * @gather_bytes: on a busy disk, entries that need less of the ring may wait for more; 0: never
  * @thin_sectors: 0, or log and data area are on one thin volume, whose chunks have this size
  * @slice_bytes: there, the size of apply's batches while its new chunks delay the log
  * @clear_sectors: there, the log gets new chunks in steps of this size
@@ -79,6 +80,7 @@ struct raftblk_replica_params {
 	u64 apply_hurry_ns;
 	u32 apply_bytes;
 	u32 apply_lead;
+	u32 gather_bytes;
 	u32 thin_sectors;
 	u32 slice_bytes;
 	u32 clear_sectors;
@@ -112,6 +114,7 @@ struct raftblk_replica_params {
 	.apply_hurry_ns = RAFTBLK_NSEC_PER_SEC, \
 	.apply_bytes = 2U << 20, \
 	.apply_lead = 5, \
+	.gather_bytes = 128U << 10, \
 	.slice_bytes = 128U << 10, \
 	.clear_sectors = (1U << 20) / 512, \
 	.slow_ns = 2 * RAFTBLK_NSEC_PER_SEC, \

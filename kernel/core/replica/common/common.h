@@ -202,6 +202,8 @@ void raftblk_timing_apply_begins(struct raftblk_replica *rep);
 void raftblk_timing_apply_ended(struct raftblk_replica *rep, const struct raftblk_entry *e);
 /* For how long has apply had writes in flight since the last call? */
 u64 raftblk_timing_take_busy_ns(struct raftblk_replica *rep);
+/* Should the next record wait for more entries?  Ask only if timing.is_busy. */
+bool raftblk_timing_record_waits(const struct raftblk_replica *rep);
 /* @w is the newest record, and is not encoded yet.  It may get zeros to write. */
 void raftblk_timing_record_begins(struct raftblk_replica *rep, struct raftblk_log_write *w);
 void raftblk_timing_record_ended(struct raftblk_replica *rep, u64 id);

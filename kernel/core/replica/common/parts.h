@@ -125,11 +125,13 @@ struct raftblk_disk {
  * @began_at: 0 if its time says nothing about the disk
  * @is_small: the device is thin, and the record is far smaller than a slice
  * @enters_chunk: it is small, and begins a chunk of the thin pool
+ * @among_slices: apply was writing in slices when the record began
  */
 struct raftblk_timed_record {
 	u64 began_at;
 	bool is_small;
 	bool enters_chunk;
+	bool among_slices;
 };
 
 /**
@@ -138,10 +140,11 @@ struct raftblk_timed_record {
  * @records: how many have ended in the present span
  * @log_ns, @apply_ns: the shortest write of this span, to the log and to the data area
  * @before_ns: the shortest write of the span before
+ * @best_ns: the shortest record since this member started
  * @last_ns: the time of the last record
  * @apply_began_at: when apply ended its rest; 0: a write has ended since
  * @apply_busy_ns: for how long apply has had writes in flight, up to @apply_busy_at
- * @slow_records: how many small records in a row took long
+ * @slow_records: how many small records in a row took long.  The last one ended at @slow_ended_at
  * @slow_chunks: how many records in a row took long when they began a chunk
  * @cleared_pos: the ring has its chunks up to here
  *
@@ -149,6 +152,7 @@ struct raftblk_timed_record {
  * @flush_ns: 0, or each record waits for a flush, and takes at least this long
  * @sliced_bytes: how many more bytes apply writes in slices
  * @clears: the next small record is to take zeros along, for the chunks ahead of it
+ * @is_busy: the last record has waited in the disk's queue
  */
 struct raftblk_timing {
 	struct raftblk_timed_record record[RAFTBLK_LOG_WRITES];
@@ -156,10 +160,12 @@ struct raftblk_timing {
 	u64 log_ns;
 	u64 apply_ns;
 	u64 before_ns;
+	u64 best_ns;
 	u64 last_ns;
 	u64 apply_began_at;
 	u64 apply_busy_ns;
 	u64 apply_busy_at;
+	u64 slow_ended_at;
 	u32 slow_records;
 	u32 slow_chunks;
 	u64 cleared_pos;
@@ -167,6 +173,7 @@ struct raftblk_timing {
 	u64 flush_ns;
 	u32 sliced_bytes;
 	bool clears;
+	bool is_busy;
 };
 
 /**

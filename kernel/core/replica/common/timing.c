@@ -15,6 +15,9 @@
 #define SLOW_RECORDS	3		/* slow records in a row that begin the slices */
 #define SLICES		8		/* slices that follow such records */
 #define SLOW_CHUNKS	4		/* slow chunks in a row that show a new ring */
+#define BUSY_TIMES	4		/* a busy disk makes a record this much slower */
+#define BUSY_APPLIES	4		/* writes of apply in flight on such a disk */
+#define BUSY_RECORDS	2		/* small records in flight there */
 
 static u64 shorter(u64 a, u64 b)
 {
@@ -72,6 +75,16 @@ static bool enters_chunk(const struct raftblk_replica *rep, const struct raftblk
 	       (!into || into + (rep->log.tail_pos - w->pos) > rep->params.thin_sectors);
 }
 
+/*
+ * On a busy disk, each record takes a request away from apply and from reads.  So entries wait
+ * while two records are in flight, and then share one.  With only one, the disk would run dry.
+ */
+bool raftblk_timing_record_waits(const struct raftblk_replica *rep)
+{
+	return rep->log.nr_writes >= BUSY_RECORDS && rep->apply.nr >= BUSY_APPLIES &&
+	       rep->log.pending_sectors * 512 < rep->params.gather_bytes;
+}
+
 void raftblk_timing_record_begins(struct raftblk_replica *rep, struct raftblk_log_write *w)
 {
 	struct raftblk_timing *t = &rep->timing;
@@ -80,6 +93,7 @@ void raftblk_timing_record_begins(struct raftblk_replica *rep, struct raftblk_lo
 	*r = (struct raftblk_timed_record){
 		.began_at = w->payload_bytes + w->slot_bytes < TIMED_BYTES ? rep->now : 0,
 		.is_small = rep->params.thin_sectors && is_small(rep, w),
+		.among_slices = t->sliced_bytes,
 	};
 	if (!r->is_small)
 		return;
@@ -112,18 +126,36 @@ static void span_ends(struct raftblk_replica *rep)
 }
 
 /*
+ * A thin pool's commits delay record after record, but one stall of the disk delays only those in
+ * flight.  So records that were slow together count once.  A record that may have waited behind a
+ * slice ends the count.  Otherwise slices would go on forever on a disk that limits its requests.
+ */
+static void count_slow_record(struct raftblk_replica *rep, const struct raftblk_timed_record *r,
+			      u64 ns)
+{
+	struct raftblk_timing *t = &rep->timing;
+	u64 shortest = shorter(t->before_ns, shorter(t->log_ns, t->apply_ns));
+
+	if (!r->is_small || r->among_slices || ns <= 2 * shortest) {
+		t->slow_records = 0;
+	} else if (r->began_at >= t->slow_ended_at) {
+		t->slow_ended_at = rep->now;
+		if (++t->slow_records >= SLOW_RECORDS)
+			t->sliced_bytes = SLICES * rep->params.slice_bytes;
+	}
+}
+
+/*
  * dm-thin commits its metadata before a write with FUA if the volume has got a new chunk.  So a
  * record takes far longer than a mere write if apply has just allocated a chunk, or if the record
  * itself does so.
  */
-static void thin_record_ended(struct raftblk_timing *t, const struct raftblk_timed_record *r,
-			      u64 ns, u32 slice_bytes)
+static void thin_record_ended(struct raftblk_replica *rep, const struct raftblk_timed_record *r,
+			      u64 ns)
 {
-	u64 shortest = shorter(t->before_ns, shorter(t->log_ns, t->apply_ns));
+	struct raftblk_timing *t = &rep->timing;
 
-	t->slow_records = r->is_small && ns > 2 * shortest ? t->slow_records + 1 : 0;
-	if (t->slow_records >= SLOW_RECORDS)
-		t->sliced_bytes = SLICES * slice_bytes;
+	count_slow_record(rep, r, ns);
 	if (r->enters_chunk) {
 		t->slow_chunks = ns > 2 * t->last_ns ? t->slow_chunks + 1 : 0;
 		t->clears = t->slow_chunks >= SLOW_CHUNKS;
@@ -140,8 +172,10 @@ void raftblk_timing_record_ended(struct raftblk_replica *rep, u64 id)
 	if (!r->began_at)
 		return;
 	t->log_ns = shorter(t->log_ns, ns);
+	t->best_ns = shorter(t->best_ns, ns);
+	t->is_busy = ns > BUSY_TIMES * t->best_ns;
 	if (rep->params.thin_sectors)
-		thin_record_ended(t, r, ns, rep->params.slice_bytes);
+		thin_record_ended(rep, r, ns);
 	if (++t->records == SPAN_RECORDS)
 		span_ends(rep);
 }
