@@ -17,6 +17,7 @@ from volumes import Raftblk
 BURST = fio.named('randwrite-qd32')
 HELD_SECONDS = 5        # a leader that keeps a full backlog for this time will not hand over
 MOST_LOGS = 4           # the most to write until the slow copy falls behind, in sizes of the log
+CATCHES_UP = 'catches up'
 POLL = 2                # seconds of the host
 
 
@@ -30,7 +31,7 @@ class Overflow:
     def outcome(self, state: dict, now: float) -> str:
         """What the slow disk has led to, or '' if that is still open."""
         if state['stats']['fetch_bytes'] > self.fetched:
-            return 'catches up'
+            return CATCHES_UP
         if state['role'] != 'leader':
             self.full_since = None
         elif self.full_since is None and state['last'] - state['applied'] >= self.backlog_entries:
@@ -54,7 +55,11 @@ def burst(node: Node, device: str, size: int, offset: int) -> Iterator[object]:
 
 
 def overflow(system: Raftblk, slow: Node, gauge: meter.Gauge, size: int, offset: int) -> str:
-    """Write until the slow copy's log is full, or until it is clear that it holds the writes up."""
+    """Write until the slow copy's log is full, or until it is clear that it holds the writes up.
+
+    When a catch-up begins, its source applies all that it has gathered.  That happens only once, so
+    the writes go on until it is over.
+    """
     watch = Overflow(system.status(slow), 2 * system.batch() // BURST.bytes)
     most = gauge.read().written + MOST_LOGS * system.log_bytes()
     with burst(system.front, system.device(), size, offset) as command:
@@ -66,4 +71,8 @@ def overflow(system: Raftblk, slow: Node, gauge: meter.Gauge, size: int, offset:
                 raise ValueError('the slow disk keeps up, so the processors are the limit')
             return watch.outcome(system.status(slow), now.time)
 
-        return system.lab.wait(outcome, 60, 'the slow copy to fall behind', POLL)
+        result = system.lab.wait(outcome, 60, 'the slow copy to fall behind', POLL)
+        if result == CATCHES_UP:
+            enough = gauge.read().written + 2 * system.batch()
+            gauge.wait(lambda now: now.written >= enough, 'the source to apply its backlog')
+        return result

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""The figures of a run that has not finished, so that the same command can go on with it."""
+"""The figures that a run goes on with: its own after a stop, or those of a shorter run."""
 
 import hashlib
 import json
@@ -8,7 +8,7 @@ import pathlib
 
 from rblab import paths
 
-SAME = 'cpu', 'cpus', 'qemu', 'lower', 'runtime', 'rounds', 'size', 'log', 'systems', 'hardware'
+SAME = 'module', 'cpu', 'cpus', 'qemu', 'lower', 'runtime', 'size', 'log', 'systems', 'hardware'
 
 
 def sources():
@@ -25,24 +25,40 @@ def setup(rows, figure):
     return {**row, 'slow': row.get('slow', {}).get(figure['system'])}
 
 
+def read(path: str, rows: dict) -> dict:
+    """The data of a run, without the figures of rows that have changed."""
+    with open(path, encoding='utf-8') as source:
+        data = json.load(source)
+    then = data['conditions']['workloads']
+    return {**data, 'results': [one for one in data['results'] if one['workload'] in rows
+                                and setup(then, one) == setup(rows, one)]}
+
+
+def earlier_rounds(path: str, conditions: dict) -> dict:
+    """The data of a run that is to get more rounds.  Raise ValueError if it is not alike."""
+    data = read(path, conditions['workloads'])
+    other = [name for name in SAME if data['conditions'].get(name) != conditions[name]]
+    if other:
+        raise ValueError(f'that run differs in: {", ".join(other)}')
+    if data['conditions']['rounds'] > conditions['rounds']:
+        raise ValueError(f'that run has {data["conditions"]["rounds"]} rounds already')
+    return data
+
+
 class Unfinished:
     """Other settings, or another module, have another file."""
 
     def __init__(self, folder, conditions):
         self.rows = conditions['workloads']
-        key = json.dumps([sources(), list(self.rows), *(conditions[name] for name in SAME)])
+        key = json.dumps([list(self.rows), *(conditions[name] for name in ('rounds', *SAME))])
         self.path = f'{folder}/unfinished-{hashlib.sha256(key.encode()).hexdigest()[:12]}.json'
 
     def load(self):
-        """The data of the run, without the figures of rows that have changed; or {}."""
+        """The data of the run, or {}."""
         try:
-            with open(self.path, encoding='utf-8') as source:
-                data = json.load(source)
+            return read(self.path, self.rows)
         except FileNotFoundError:
             return {}
-        then = data['conditions']['workloads']
-        return {**data, 'results': [one for one in data['results']
-                                    if setup(then, one) == setup(self.rows, one)]}
 
     def store(self, data):
         os.makedirs(os.path.dirname(self.path), exist_ok=True)
