@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Recovery, case by case.  test_history.c tests it with random histories. */
+#include "../../kernel/core/log/hash.h"
 #include "fake.h"
 
 #define WRITE	RAFTBLK_OP_WRITE
@@ -744,6 +745,30 @@ TEST(recover_own_crc_kept, "recover: only a hash finds that a kept payload was o
 		CHECK_EQ(f->log.last, 4);
 		fake_free(f);
 	}
+}
+
+/* Does the record's one entry accept its 15 sectors, if sector @first comes first? */
+static bool accepts_rotated(const struct rec *r, u32 first)
+{
+	const u8 *payload = r->buf + (r->sectors - 15) * 512;
+	struct raftblk_payload_check c;
+
+	raftblk_payload_check_begin(&c, (const void *)r->buf, 0);
+	for (u32 i = 0; i < 15; i++)
+		raftblk_payload_check_add(&c, payload + (first + i) % 15 * 512, 512);
+	CHECK_EQ(c.crc, le32_to_cpu(c.record->desc[0].crc));
+	return raftblk_payload_check_end(&c);
+}
+
+TEST(recover_own_crc_slot, "recover: a payload in a spare slot has to fit its hash too")
+{
+	struct fake *f = lap_of_own_crcs(true);
+	struct rec r = stage(f);
+
+	((struct raftblk_disk_record *)r.buf)->desc[0].slot[0] = cpu_to_le32(1);
+	CHECK(accepts_rotated(&r, 0) && !accepts_rotated(&r, 1));
+	lose(&r);
+	fake_free(f);
 }
 
 TEST(recover_hashes_mixed, "recover: records of any length, without hashes and with any key")
