@@ -1,15 +1,26 @@
 # SPDX-License-Identifier: GPL-2.0
-"""The tables that performance.md and the README take from a run on slow hardware."""
+"""The tables that performance.md takes from a run on slow hardware."""
 
 import fio
 from report import INSTRUCTIONS, instructions, markdown_table, number, share
 
-POOLED, PLAIN = 'pooled3', 'encrypted3'
-PEERS = {POOLED: {'drbd-thin': 'DRBD on thin LVM', 'md': 'md'}, PLAIN: {'drbd': 'DRBD', 'md': 'md'}}
-NAMES = {POOLED: 'in a pool', PLAIN: 'plain'}
-README = ('cloud-slow-own/randwrite-qd32', 'ssd-slow-follower/write-fsync', 'ssd/write-fsync',
-          'ssd/pgbench', 'ssd/seqwrite-1m', 'ssd/randwrite-qd32', 'cloud/randread-qd32',
-          'cloud/mixed-qd32', 'desktop/randwrite-qd1', 'desktop/first-write-fsync')
+POOLED, PLAIN, CACHED = 'pooled3', 'encrypted3', 'cached3'
+# The names in the first two columns.  The loads have this order.
+DISKS = {'ssd': "server's SSD", 'cloud': 'cloud volume', 'desktop': 'desktop SSD, SATA',
+         'desktop-nvme': 'desktop SSD, NVMe',
+         'ssd-slow-follower': "server's SSD, slow on a peer",
+         'ssd-slow-own': "server's SSD, slow on the writer",
+         'cloud-slow-follower': 'cloud volume, slow on a peer',
+         'cloud-slow-own': 'cloud volume, slow on the writer',
+         'far': 'fast, 50 ms away'}
+LOADS = {'randwrite-qd1': 'single writes', 'write-fsync': 'writes with fsync',
+         'first-write-fsync': 'first writes with fsync',
+         'after-snapshot-fsync': 'the same after a snapshot', 'ext4-append': 'ext4 appends',
+         'pgbench': 'pgbench', 'pgbench-new': 'pgbench, new volume',
+         'pgbench-snapshots': 'pgbench with snapshots', 'seqwrite-1m': 'sequential writes',
+         'randwrite-qd32': '32 writes', 'first-write': '32 first writes',
+         'first-write-large': 'the same in 250 GiB', 'after-snapshot': '32 writes after a snapshot',
+         'randread-qd32': '32 reads', 'mixed-qd32': '32 mixed'}
 MOST_OTHERS, MOST_BUSY = 15, 75         # percent
 # raftblk writes each of these twice.  A window with clearly less was not in the steady state.
 TWICE = 'randwrite-qd1', 'write-fsync', 'randwrite-qd32', 'mixed-qd32'
@@ -32,7 +43,7 @@ def doubts(report):
         'a processor was the limit': where('busy', lambda value, *_: value > MOST_BUSY),
         'work was left for later': where(
             'disk_per_byte', lambda value, system, workload: value < LEAST_PER_BYTE
-            and system in (POOLED, PLAIN, 'cached3') and workload in TWICE),
+            and system in (POOLED, PLAIN, CACHED) and workload in TWICE),
         'not each write took a new chunk': where(
             'disk_per_byte', lambda value, _, workload: value < LEAST_PER_CHUNK_BYTE
             and workload in CHUNKS),
@@ -47,34 +58,28 @@ def measured(report, *systems):
             if any(report.median(system, row) for system in systems)}
 
 
-def speed(report, system, row):
-    rate = report.median(system, row)
-    return number(rate) if rate else '-'
-
-
-def beside_peers(report, system, row, peers):
-    return [share(report.ratio(system, peer, row)) for peer in peers]
+def ratios(report, row, *pairs):
+    return [share(ratio) if (ratio := report.ratio(*pair, row)) else '' for pair in pairs]
 
 
 def speeds(report):
-    yield ['', *(cell for system, peers in PEERS.items()
-                 for cell in [NAMES[system], *(f'raftblk / {name}' for name in peers.values())]),
-           'limit']
-    for row, about in measured(report, *PEERS).items():
-        yield [about['title'],
-               *(cell for system, peers in PEERS.items()
-                 for cell in [speed(report, system, row),
-                              *beside_peers(report, system, row, peers)]),
-               number(about['limit']) if about['limit'] else '-']
-        if report.median('cached3', row):
-            yield ['the same with `cache=writeback`, a weaker promise', '-', '-', '-',
-                   speed(report, 'cached3', row),
-                   *beside_peers(report, 'cached3', row, PEERS[PLAIN]), '-']
+    """The first table of performance.md.  Only a plain volume is measured with the cache."""
+    yield ['disks', 'load', 'raftblk / DRBD', 'raftblk / md', 'plain / DRBD']
+    for hardware, disks in DISKS.items():
+        for workload, load in LOADS.items():
+            row = f'{hardware}/{workload}'
+            if report.median(POOLED, row):
+                yield [disks, load,
+                       *ratios(report, row, (POOLED, 'drbd-thin'), (POOLED, 'md'), (PLAIN, 'drbd'))]
+                disks = ''
+            if report.median(CACHED, row):
+                yield ['', 'plain, with `cache=writeback`',
+                       *ratios(report, row, (CACHED, 'drbd'), (CACHED, 'md')), '']
 
 
 def slow_disk(report):
-    names = {POOLED: NAMES[POOLED], 'drbd-thin': PEERS[POOLED]['drbd-thin'], PLAIN: NAMES[PLAIN],
-             **PEERS[PLAIN]}
+    names = {POOLED: 'in a pool', 'drbd-thin': 'DRBD on thin LVM', PLAIN: 'plain', 'drbd': 'DRBD',
+             'md': 'md'}
     yield [': the healthy speed', *names.values()]
     for row, about in measured(report, *names).items():
         if about.get('healthy') in report.workloads:
@@ -91,20 +96,11 @@ def pool(report):
                      for field in ('disk_per_byte', 'read_per_byte'))]
 
 
-def readme(report):
-    yield ['', *(f'raftblk / {name}' for name in PEERS[POOLED].values())]
-    for row in README:
-        if report.median(POOLED, row):
-            yield [report.workloads[row]['title'],
-                   *beside_peers(report, POOLED, row, PEERS[POOLED])]
-
-
 def text(report):
     tables = {'Speed': [*speeds(report)], 'One slow disk': [*slow_disk(report)],
               'A pool': [*pool(report)],
               **{heading: instructions(report.data.get(key, {}))
-                 for key, heading in INSTRUCTIONS.items()},
-              'For the README': [*readme(report)]}
+                 for key, heading in INSTRUCTIONS.items()}}
     return '\n\n'.join(['**For performance.md**', report.conditions(),
                         *(markdown_table(*table) for table in tables.items() if table[1][1:]),
                         *doubts(report)])
