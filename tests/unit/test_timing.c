@@ -165,6 +165,35 @@ REPLICA_TEST(rounds_single, "there, a single write waits for nothing but its flu
 	check(W1->rep.timing.flush_ns && timed_longest_ms == 21);
 }
 
+REPLICA_TEST(rounds_join, "there, the writes of one fsync join a round that has just begun")
+{
+	struct raftblk_req *req[3];
+
+	timed_start((struct timed_disk){ .write = 1, .flush = 20 }, without_fua);
+	timed_load(W1, WRITE, 1, 3000);
+	check(W1->rep.timing.flush_ns);
+	req[0] = submit(W1, WRITE, 0, 8, 1);
+	req[1] = submit(W1, WRITE, 16, 8, 2);
+	timed_pass(10);
+	req[2] = submit(W1, WRITE, 32, 8, 3);
+	check(W1->rep.log.nr_writes == 2);
+	timed_pass(11);
+	ended(req[0], 0);
+	ended(req[1], 0);
+	timed_pass(30);
+	ended(req[2], 0);
+}
+
+REPLICA_TEST(rounds_not_busy, "a disk whose flushes have become slow does not count as busy")
+{
+	timed_start((struct timed_disk){ .write = 1 }, without_fua);
+	timed_load(W1, WRITE, 1, 100);
+	for_each_world(w)
+		timed_disk[w->id].flush = 20;
+	writes_of_flush(32);
+	check(W1->rep.timing.flush_ns && !W1->rep.timing.is_busy);
+}
+
 REPLICA_TEST(rounds_own_flush, "a round does not wait for the flush of the leader's own disk")
 {
 	timed_start((struct timed_disk){ .write = 1, .flush = 10 }, without_fua);

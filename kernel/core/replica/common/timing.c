@@ -173,7 +173,8 @@ void raftblk_timing_record_ended(struct raftblk_replica *rep, u64 id)
 		return;
 	t->log_ns = shorter(t->log_ns, ns);
 	t->best_ns = shorter(t->best_ns, ns);
-	t->is_busy = ns > BUSY_TIMES * t->best_ns;
+	/* Records that wait for a flush are slow without a queue, and have to share that flush. */
+	t->is_busy = !t->flush_ns && ns > BUSY_TIMES * t->best_ns;
 	if (rep->params.thin_sectors)
 		thin_record_ended(rep, r, ns);
 	if (++t->records == SPAN_RECORDS)

@@ -3,8 +3,8 @@
  * One round of writes at a time, on disks that flush for each record.
  *
  * Linux runs one flush at a time, so a record that just misses a flush waits for two.  So the
- * leader appends only when its last writes are committed, and then gives their programs a moment to
- * send the next ones.  This only delays writes, and never for much longer than a flush takes.
+ * leader begins a round only when its last writes are committed, and then gives their programs a
+ * moment to send the next ones.  This only delays writes, and never for much longer than a flush.
  */
 #include "io.h"
 
@@ -32,6 +32,16 @@ static bool round_has_ended(struct raftblk_replica *rep, u64 flush_ns)
 	       raftblk_due(rep, rep->round.began_at + flush_ns + flush_ns / 4);
 }
 
+/*
+ * Linux delays a flush while other records are being written.  So the few writes of one fsync can
+ * share a flush, if none of them waits for the first.
+ */
+static bool may_join(const struct raftblk_replica *rep, u32 waiting, u64 flush_ns)
+{
+	return !rep->round.deep && rep->log.last - rep->raft.commit + waiting < MANY &&
+	       rep->now < rep->round.began_at + flush_ns / 4;
+}
+
 bool raftblk_round_waits(struct raftblk_replica *rep)
 {
 	u64 flush_ns = min(rep->timing.flush_ns, rep->raft.params.heartbeat_ns);
@@ -40,8 +50,12 @@ bool raftblk_round_waits(struct raftblk_replica *rep)
 	struct raftblk_round *r = &rep->round;
 
 	if (waiting < RAFTBLK_RECORD_MAX_ENTRIES) {
-		if (!round_has_ended(rep, flush_ns))
-			return true;
+		if (!round_has_ended(rep, flush_ns)) {
+			if (!may_join(rep, waiting, flush_ns))
+				return true;
+			r->writes += waiting;
+			return false;
+		}
 		if (r->writes) {
 			r->expected = rep->raft.commit == rep->log.last ? r->writes + waiting : 0;
 			r->deep = r->expected < MANY ? 0 : min_t(u32, r->deep + 1, DEEP_ROUNDS);
