@@ -55,6 +55,7 @@ def run(lab):
     fio(n1, device, 'c3', '--rw=read', '--size=2M', '--iodepth=16')
     fio(n1, device, 'b2', '--rw=read', '--offset=2M', f'--size={MIB - 2}M', '--iodepth=16')
     await_applied(lab)
-    n1.raftblk('verify', f'{POOL}/vol', timeout=300)
+    leader = lab.wait(lambda: lab.leader(f'{POOL}/vol'), 60, 'a leader of the volume')
+    leader.raftblk('verify', f'{POOL}/vol', timeout=300)
     for node in lab:
         node.raftblk('down', POOL, '--force', timeout=120)
