@@ -39,6 +39,30 @@ REPLICA_TEST(lend_busy, "three busy disks serve nearly three times as many reads
 	check(timed_load(W1, READ, 32, 1000) >= 2700);
 }
 
+/* A read of W1's disk takes 16 ms.  With .serve = 1, each disk has a queue from 16 reads on. */
+static u32 reads_in_a_second(u32 depth, struct timed_disk followers)
+{
+	timed_start(followers, NULL);
+	timed_disk[1] = (struct timed_disk){ .serve = followers.serve, .read = 16 };
+	timed_load(W1, READ, depth, 2000);
+	return timed_load(W1, READ, depth, 4000) / 4;
+}
+
+REPLICA_TEST(lend_queue, "reads do not queue at the own disk to save a round trip")
+{
+	check(reads_in_a_second(32, (struct timed_disk){ .serve = 1, .read = 16, .trip = 10 }) >= 1450);
+}
+
+REPLICA_TEST(lend_no_queue, "with few reads at the own disk, the round trip counts")
+{
+	check(reads_in_a_second(8, (struct timed_disk){ .read = 13, .trip = 6 }) >= 490);
+}
+
+REPLICA_TEST(lend_wide, "many reads stay at an own disk that takes them all at once")
+{
+	check(reads_in_a_second(32, (struct timed_disk){ .read = 15, .trip = 6 }) >= 1960);
+}
+
 REPLICA_TEST(lend_slow, "a slow own disk serves few reads, until it is fast again")
 {
 	u32 own;

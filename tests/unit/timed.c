@@ -52,7 +52,7 @@ static u64 end_of(struct world *w, const struct raftblk_action *a)
 	q->free_at = max(q->free_at, now) + d->serve * MS;
 	end = max(q->free_at, now + (a->type == RAFTBLK_ACT_READ ? d->read : d->write) * MS);
 	if (a->type != RAFTBLK_ACT_LOG_WRITE)
-		return end;
+		return end + (a->type == RAFTBLK_ACT_READ ? d->trip * MS : 0);
 	end = after_commit(w, &w->rep.log.write[a->index % RAFTBLK_LOG_WRITES], end);
 	return d->flush ? after_flush(d, q, end) : end;
 }
@@ -86,6 +86,8 @@ void timed_pass(u64 ms)
 	end_due();
 	while (ms--) {
 		pass(1);
+		for_each_world(w)
+			W1->rep.owed[w->id - 1].borrower.trip_ns = timed_disk[w->id].trip * MS;
 		end_due();
 	}
 }

@@ -12,10 +12,11 @@
  * @flush: a record then waits for a flush.  One flush runs at a time
  * @commit: a record takes this much longer if apply has written since the last one
  * @chunk: the same if it is the first write to a chunk of the ring
+ * @trip: a read takes this much longer, and W1 takes that for the round trip to this member
  * @commits, @flushes: how often that has happened
  */
 struct timed_disk {
-	u32 serve, write, read, flush, commit, chunk;
+	u32 serve, write, read, flush, commit, chunk, trip;
 	u32 commits, flushes;
 };
 

@@ -11,6 +11,7 @@
 #define SHARE_UNIT	4	/* a share grows or shrinks by this part of a read */
 #define SHARE_MAX	(32 * SHARE_UNIT)
 #define OWN_EVERY	32	/* lent reads in a row, after which one times the own disk */
+#define DEEP_READS	16	/* so many reads at once may wait for each other at a disk */
 #define TRIAL_TIMES	256	/* the pause after a slow answer, in multiples of its time */
 #define TRIAL_PAUSE_MAX	8	/* in election times */
 
@@ -22,13 +23,28 @@ static bool is_near(const struct raftblk_replica *rep, const struct raftblk_borr
 	return 2 * b->trip_ns < rep->lend.own_ns;
 }
 
+/*
+ * How soon does a follower have to answer?  If the own disk has a queue, each lent read also
+ * shortens the wait of the others.  Then the round trip does not count, if the follower's disk is
+ * clearly faster.  An equal disk with fewer reads is faster only if there really is a queue.
+ */
+static u64 answer_limit_ns(const struct raftblk_replica *rep, const struct raftblk_borrower *b)
+{
+	u64 own_ns = rep->lend.own_ns;
+	u64 trip_ns = min(b->trip_ns, own_ns);
+
+	if (rep->disk.direct.busy + rep->disk.reads.busy < DEEP_READS)
+		return own_ns;
+	return max(own_ns, own_ns - own_ns / 8 + trip_ns);
+}
+
 /* A follower without a share gets one read on trial.  That read may be late, so trials are rare. */
 static bool is_worth_a_trial(const struct raftblk_replica *rep, const struct raftblk_borrower *b)
 {
 	u64 pause = min(TRIAL_TIMES * b->answer_ns, TRIAL_PAUSE_MAX * rep->raft.params.election_ns);
 
 	return is_near(rep, b) &&
-	       (b->answer_ns < rep->lend.own_ns || rep->now >= b->answered_at + pause);
+	       (b->answer_ns < answer_limit_ns(rep, b) || rep->now >= b->answered_at + pause);
 }
 
 /* How many more reads may the member in @slot get now? */
@@ -68,7 +84,7 @@ static void share_follows(struct raftblk_replica *rep, struct raftblk_borrower *
 {
 	b->answer_ns = ns;
 	b->answered_at = rep->now;
-	if (ns >= rep->lend.own_ns)
+	if (ns >= answer_limit_ns(rep, b))
 		b->share -= !!b->share;
 	else if (b->share < min_t(u32, (b->reads + 1) * SHARE_UNIT, SHARE_MAX))
 		b->share = max_t(u32, b->share + 1, SHARE_UNIT);
@@ -218,7 +234,7 @@ static void take_answer(struct raftblk_replica *rep, struct raftblk_borrower *b,
 	if (has_data)
 		share_follows(rep, b, rep->now - req->sent_at);
 	else if (m->status == EAGAIN)
-		share_follows(rep, b, rep->now - req->sent_at + rep->lend.own_ns);
+		share_follows(rep, b, rep->now - req->sent_at + answer_limit_ns(rep, b));
 	else
 		share_ends(rep, b);
 	if (has_data && answer_counts(rep, req))
