@@ -268,9 +268,10 @@ static u32 largest_group(u32 step)
 	ap->wait_until = RAFTBLK_NEVER;
 	for (i = 0; i < 128; i++)
 		ap->batch[i] = (struct raftblk_batch_item){ .sector = i * step, .nsect = 8 };
-	raftblk_due_clear_credit(rep);
+	raftblk_due_batch_begins(rep);
 	for (i = 0; i < 64; i++) {
 		rep->track.unapplied_bytes += e.bytes;
+		raftblk_due_follow(rep);
 		for (before = ap->begun; raftblk_entry_has_turn(rep, &e);)
 			ap->begun++;
 		most = max(most, ap->begun - before);

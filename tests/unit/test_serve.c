@@ -30,24 +30,34 @@ static void ask_list(u64 ctx, u64 index)
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_LIST_REQ, .ctx = ctx, .index = index }, 3);
 }
 
-REPLICA_TEST(list_hurries, "a follower applies what a member needs that asks for a list")
+/* W1 has applied three entries, and lets later ones gather for a second. */
+static void follow_and_gather(void)
 {
-	struct raftblk_entry e = { .op = RAFTBLK_OP_ZERO, .nsect = 1, .term = 1 };
-	struct raftblk_msg append = { .type = RAFTBLK_MSG_APPEND, .index = 3, .log_term = 1,
-				      .nr = 1, .ent = &e, .append.commit = 4 };
-
 	follow(3);
 	W1->rep.params.apply_wait_ns = 1000 * MS;
-	tell(append, 2);
-	check(W1->rep.raft.commit == 4 && W1->rep.applied.index == 3);
+}
+
+static void commit_next(void)
+{
+	struct raftblk_entry e = { .op = RAFTBLK_OP_ZERO, .nsect = 1, .term = 1 };
+	u64 last = W1->rep.log.last;
+
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .index = last, .log_term = 1,
+				   .nr = 1, .ent = &e, .append.commit = last + 1 }, 2);
+	check(W1->rep.raft.commit == last + 1);
+}
+
+REPLICA_TEST(list_hurries, "a follower applies what a member needs that asks for a list")
+{
+	follow_and_gather();
+	commit_next();
+	check(W1->rep.applied.index == 3);
 	ask_list(7, 4);
 	check(sent(RAFTBLK_MSG_LIST_RESP).ctx == 7 && !sent(RAFTBLK_MSG_LIST_RESP).status);
 	/* It does not have the next entry yet. */
 	ask_list(8, 5);
 	check(sent(RAFTBLK_MSG_LIST_RESP).ctx == 7);
-	append.index = 4;
-	append.append.commit = 5;
-	tell(append, 2);
+	commit_next();
 	check(sent(RAFTBLK_MSG_LIST_RESP).ctx == 8 && !sent(RAFTBLK_MSG_LIST_RESP).status);
 	ask_list(9, 6);
 	pass(400);
@@ -57,41 +67,30 @@ REPLICA_TEST(list_hurries, "a follower applies what a member needs that asks for
 	check(sent(RAFTBLK_MSG_LIST_RESP).status == EAGAIN);
 }
 
-REPLICA_TEST(serve_hurries, "entries do not gather between the requests of a slow member")
+REPLICA_TEST(serve_keeps_up, "entries do not gather between the requests of a slow member")
 {
-	struct raftblk_entry e = { .op = RAFTBLK_OP_ZERO, .nsect = 1, .term = 1 };
-	struct raftblk_msg append = { .type = RAFTBLK_MSG_APPEND, .index = 3, .log_term = 1,
-				      .nr = 1, .ent = &e, .append.commit = 4 };
-
-	follow(3);
-	W1->rep.params.apply_wait_ns = 1000 * MS;
+	follow_and_gather();
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .index = 3, .ctx = 7 }, 3);
 	check(sent(RAFTBLK_MSG_DATA).ctx == 7);
 	pass(400);
-	tell(append, 2);
+	commit_next();
 	check(W1->rep.applied.index == 4);
 	/* The catch-up has ended. */
 	pass(700);
-	append.index = 4;
-	append.append.commit = 5;
-	tell(append, 2);
-	check(W1->rep.raft.commit == 5 && W1->rep.applied.index == 4);
+	commit_next();
+	check(W1->rep.applied.index == 4);
 }
 
 /* A follower that has applied more than the leader cannot answer for a chunk that changes often. */
 REPLICA_TEST(verify_gathers, "entries do gather between the requests of a verify")
 {
-	struct raftblk_entry e = { .op = RAFTBLK_OP_ZERO, .nsect = 1, .term = 1 };
-
-	follow(3);
-	W1->rep.params.apply_wait_ns = 1000 * MS;
+	follow_and_gather();
 	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_VERIFY_REQ, .index = 3, .ctx = 7,
 				   .verify.chunk = 1 }, 2);
 	check(sent(RAFTBLK_MSG_VERIFY_RESP).ctx == 7);
 	pass(100);
-	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_APPEND, .index = 3, .log_term = 1, .nr = 1,
-				   .ent = &e, .append.commit = 4 }, 2);
-	check(W1->rep.raft.commit == 4 && W1->rep.applied.index == 3);
+	commit_next();
+	check(W1->rep.applied.index == 3);
 }
 
 static u32 served(void)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A member finds out from the times of its writes what its disk needs. */
+#include "peers.h"
 #include "timed.h"
 
 #define WRITE	RAFTBLK_OP_WRITE
@@ -33,6 +34,96 @@ REPLICA_TEST(slices, "while apply makes the thin pool commit, it writes in slice
 {
 	timed_start((struct timed_disk){ .write = 1, .commit = 10 }, on_thin);
 	check(commits_of_100() <= 15);
+}
+
+REPLICA_TEST(slices_in_turns, "three members take turns with their slices, so few writes wait")
+{
+	timed_start((struct timed_disk){ .serve = 1, .write = 8, .commit = 10 }, on_thin);
+	timed_load(W1, WRITE, 1, 2000);
+	/* 1,000 is the limit.  Some writes still wait when the members try without slices. */
+	check(timed_load(W1, WRITE, 1, 8000) >= 880);
+}
+
+REPLICA_TEST(slices_together, "if one of three is away, the others write their slices together")
+{
+	u32 waits = 0;
+
+	timed_start((struct timed_disk){ .serve = 1, .write = 8, .commit = 10 }, on_thin);
+	W3->cut = true;
+	timed_load(W1, WRITE, 1, 4000);
+	for (u32 i = 0; i < 1000; i++) {
+		timed_load(W1, WRITE, 1, 1);
+		waits += timed_longest_ms > 8;
+	}
+	/* A slice has 16 writes, and delays two.  In turns, a quarter of all writes would wait. */
+	check(waits < 200);
+}
+
+/* Return how many of 100 single writes let W2 apply before their record has ended. */
+static u32 applies_beside_record(void)
+{
+	u32 before, nr = 0;
+
+	for (u32 i = 0; i < 100; i++) {
+		struct raftblk_req *req;
+
+		before = W2->count[RAFTBLK_ACT_APPLY];
+		req = submit(W1, WRITE, i * 37 * 8 % W_VOLUME, 8, i);
+		nr += W2->count[RAFTBLK_ACT_APPLY] > before;
+		timed_pass(4);
+		ended(req, 0);
+	}
+	return nr;
+}
+
+REPLICA_TEST(credit_plain, "apply starts right behind a record")
+{
+	timed_start((struct timed_disk){ .write = 2 }, NULL);
+	timed_load(W1, WRITE, 1, 1000);
+	check(applies_beside_record() >= 80);
+}
+
+REPLICA_TEST(credit_thin, "on a thin volume, apply starts when a record has ended")
+{
+	u32 before;
+
+	timed_start((struct timed_disk){ .write = 2 }, on_thin);
+	timed_load(W1, WRITE, 1, 1000);
+	before = W2->count[RAFTBLK_ACT_APPLY];
+	check(applies_beside_record() <= 5);
+	check(W2->count[RAFTBLK_ACT_APPLY] - before >= 80);
+}
+
+/* W3 asks W1 for a list, and for a chunk as of a later entry.  Meanwhile, one write commits. */
+static void write_beside_fetch(bool urgent)
+{
+	timed_start((struct timed_disk){ .write = 2 }, NULL);
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_FETCH, .ctx = 7, .fetch.chunk = W_CHUNKS - 1,
+				   .fetch.urgent = urgent, .index = W1->rep.log.last + 3,
+				   .life = W3->rep.raft.recall.life }, 3);
+	tell((struct raftblk_msg){ .type = RAFTBLK_MSG_LIST_REQ, .ctx = 8,
+				   .life = W3->rep.raft.recall.life }, 3);
+	timed_load(W1, WRITE, 1, 1);
+	timed_pass(5);
+}
+
+REPLICA_TEST(source_paced, "the source of a catch-up applies behind the next record, or soon")
+{
+	u64 first;
+
+	write_beside_fetch(false);
+	first = W1->rep.raft.commit;
+	check(W1->rep.apply.next > first && W1->rep.applied.index < first);
+	timed_load(W1, WRITE, 1, 1);
+	check(W1->rep.applied.index == first);
+	timed_pass(25 + 2 + 1);
+	check(W1->rep.applied.index == W1->rep.raft.commit);
+}
+
+REPLICA_TEST(source_hurries, "for an urgent request, the source applies at once")
+{
+	write_beside_fetch(true);
+	check(W1->rep.applied.index == W1->rep.raft.commit);
 }
 
 REPLICA_TEST(no_slices, "overwrites of a thin volume go one by one, also after new chunks")
@@ -243,7 +334,7 @@ REPLICA_TEST(busy_disk, "on a disk that is at its limit, more writes share a rec
 	check(records_of_1000(W1->params.gather_bytes) < records_of_1000(0) * 9 / 10);
 }
 
-REPLICA_TEST(far_disk, "on a disk that is slow but not busy, no record waits for another")
+REPLICA_TEST(far_disk, "a disk that is slow but not busy does not count as busy")
 {
 	timed_start((struct timed_disk){ .write = 8 }, NULL);
 	for (u32 i = 0; i < 200; i++) {

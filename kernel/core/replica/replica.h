@@ -35,13 +35,13 @@ struct raftblk_replica;
  * @slow_zeroes: the device cannot zero by itself, so zeros may have to be written
  * @apply_wait_ns: committed entries are applied when no more have come for this long.  They are
  *	applied at once if there are many, or if somebody waits until they are applied
- * @apply_hurry_ns: for this long, entries are applied at once when memory was short, or a member
- *	has asked for chunks or for a list of them
+ * @apply_hurry_ns: for this long, entries are applied at once when memory was short.  And none
+ *	gather when a member has asked for chunks or for a list of them
  * @apply_bytes: no further entry is written to the data area while this many bytes are under way
  * @apply_lead: a batch is written faster than the next one gathers, by one part in 2 ** @apply_lead
  * @gather_bytes: on a busy disk, entries that need less of the ring may wait for more; 0: never
  * @thin_sectors: 0, or log and data area are on one thin volume, whose chunks have this size
- * @slice_bytes: there, the size of apply's batches while its new chunks delay the log
+ * @slice_bytes: there, the least that apply writes at a time while its new chunks delay the log
  * @clear_sectors: there, the log gets new chunks in steps of this size
  * @round_ns: writes go in rounds if each record waits for a flush that takes at least this long;
  *	0: the disk has FUA, or needs no flush

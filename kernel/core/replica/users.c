@@ -8,7 +8,8 @@
 static bool users_wait(const struct raftblk_replica *rep)
 {
 	return rep->read.needs_apply || !list_empty(&rep->ini.write.waiting) || rep->queue.nr ||
-	       raftblk_ckpt_is_wanted(rep) || raftblk_catchup_drains(rep) || rep->serve.end ||
+	       raftblk_ckpt_is_wanted(rep) || raftblk_catchup_drains(rep) ||
+	       (rep->serve.end && raftblk_serve_is_awaited(rep)) ||
 	       rep->verify.state != RAFTBLK_VERIFY_OFF || raftblk_repair_is_active(rep);
 }
 
@@ -31,11 +32,30 @@ static void users_applied(struct raftblk_replica *rep, const struct raftblk_entr
 	raftblk_lost_applied(rep, e, index);
 }
 
+static u32 users_copies(const struct raftblk_replica *rep, u32 *place)
+{
+	const struct raftblk_config *c = &rep->raft.config;
+	u32 i, nr = 0;
+
+	*place = 0;
+	for (i = 0; i < c->nr; i++) {
+		const struct raftblk_member *m = &c->member[i];
+		const struct raftblk_member_health *h = raftblk_health_find(rep, m->id);
+
+		if (m->id == rep->raft.id)
+			*place = nr;
+		nr += raftblk_member_votes(m) && raftblk_member_has_data(m) &&
+		      h && !h->away && !h->incomplete;
+	}
+	return nr;
+}
+
 const struct raftblk_apply_users raftblk_apply_users = {
 	.wait = users_wait,
 	.hold = users_hold,
 	.applying = users_applying,
 	.applied = users_applied,
+	.copies = users_copies,
 };
 
 /* Catch-up is not among them, because it begins with a checkpoint, and then nothing is switched. */

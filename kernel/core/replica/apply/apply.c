@@ -237,7 +237,7 @@ static void batch_begin(struct raftblk_replica *rep)
 	struct raftblk_entry *e;
 	u32 i;
 
-	raftblk_due_clear_credit(rep);
+	raftblk_due_batch_begins(rep);
 	raftblk_pending_turn(&ap->pending);
 	raftblk_pending_turn(&ap->unprobed);
 	batch_gather(rep);

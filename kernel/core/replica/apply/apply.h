@@ -24,10 +24,12 @@ u64 raftblk_apply_left(const struct raftblk_replica *rep);
 void raftblk_apply_committed(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index);
 /* For the next params.apply_hurry_ns, apply entries at once. */
 void raftblk_apply_hurry(struct raftblk_replica *rep);
+/* For the same time, let no entries gather, but still write them between the log's records. */
+void raftblk_apply_keep_up(struct raftblk_replica *rep);
 /* How many bytes gather before a batch begins, if nobody waits for them to be applied. */
 u64 raftblk_batch_bytes(const struct raftblk_replica *rep);
 /* A batch begins.  Only entries that are appended from now on let it write. */
-void raftblk_due_clear_credit(struct raftblk_replica *rep);
+void raftblk_due_batch_begins(struct raftblk_replica *rep);
 /* Note how far entries may be applied.  Call this before the next two. */
 void raftblk_due_follow(struct raftblk_replica *rep);
 bool raftblk_batch_is_due(struct raftblk_replica *rep);

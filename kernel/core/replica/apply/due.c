@@ -10,6 +10,10 @@
 
 /* Adjacent entries may be ahead of the credit by this part of a batch, so that they still merge. */
 #define OVERDRAFT_PART	128
+/* While apply keeps up, a batch waits for credit only for this part of params.apply_wait_ns. */
+#define KEEP_UP_PART	8
+/* The members take turns with their slices.  This many turns make a cycle. */
+#define TURNS		3
 
 u64 raftblk_batch_bytes(const struct raftblk_replica *rep)
 {
@@ -45,6 +49,16 @@ void raftblk_apply_hurry(struct raftblk_replica *rep)
 	rep->apply.hurry_until = rep->now + rep->params.apply_hurry_ns;
 }
 
+void raftblk_apply_keep_up(struct raftblk_replica *rep)
+{
+	rep->apply.keep_up_until = rep->now + rep->params.apply_hurry_ns;
+}
+
+static bool keeps_up(const struct raftblk_replica *rep)
+{
+	return rep->now <= rep->apply.keep_up_until;
+}
+
 void raftblk_apply_committed(struct raftblk_replica *rep, const struct raftblk_entry *e, u64 index)
 {
 	struct raftblk_apply *ap = &rep->apply;
@@ -58,11 +72,26 @@ void raftblk_apply_committed(struct raftblk_replica *rep, const struct raftblk_e
 		ap->urgent = index;
 }
 
+static void count_credit(struct raftblk_replica *rep)
+{
+	u64 bytes = rep->track.unapplied_bytes;
+
+	rep->apply.earned_bytes = bytes + (bytes >> rep->params.apply_lead);
+	rep->apply.durable = rep->log.durable;
+}
+
+/*
+ * An entry earns its credit when it is appended.  So the batch's writes start behind that entry's
+ * record, and not just before the next one.  But dm-thin hands each write with FUA to its worker,
+ * and the batch's writes would overtake the record.  So there the credit comes when a record ends.
+ */
 void raftblk_due_follow(struct raftblk_replica *rep)
 {
 	struct raftblk_apply *ap = &rep->apply;
 	u64 limit = raftblk_apply_limit(rep);
 
+	if (!rep->params.thin_sectors || ap->durable != rep->log.durable)
+		count_credit(rep);
 	if (ap->limit == limit)
 		return;
 	ap->limit = limit;
@@ -74,35 +103,35 @@ bool raftblk_batch_is_due(struct raftblk_replica *rep)
 	struct raftblk_apply *ap = &rep->apply;
 
 	return ap->next <= ap->limit &&
-	       (is_full(rep, 1) || is_awaited(rep) || raftblk_due(rep, ap->wait_until));
+	       (is_full(rep, 1) || is_awaited(rep) || keeps_up(rep) ||
+		raftblk_due(rep, ap->wait_until));
 }
 
 /* A batch that zeroes is not paced, because its time shows how fast the device is (zeroes.c). */
 static bool is_paced(struct raftblk_replica *rep)
 {
-	return !rep->zeroes.work[0] && !rep->zeroes.work[1] && !is_full(rep, 2) &&
-	       !is_awaited(rep) && !raftblk_due(rep, rep->apply.wait_until);
-}
+	struct raftblk_apply *ap = &rep->apply;
 
-/*
- * An entry earns its credit when it is appended.  So the batch's writes start behind that entry's
- * write to the log, and not just before the next one.
- */
-static u64 earned_bytes(const struct raftblk_replica *rep)
-{
-	return rep->track.unapplied_bytes + (rep->track.unapplied_bytes >> rep->params.apply_lead);
+	if (rep->zeroes.work[0] || rep->zeroes.work[1] || is_full(rep, 2) || is_awaited(rep))
+		return false;
+	if (keeps_up(rep) &&
+	    raftblk_due(rep, ap->began_at + rep->params.apply_wait_ns / KEEP_UP_PART))
+		return false;
+	return !raftblk_due(rep, ap->wait_until);
 }
 
 /* The bytes that the batch may write now */
 static s64 credit(const struct raftblk_replica *rep)
 {
-	return earned_bytes(rep) - rep->apply.spent_bytes;
+	return rep->apply.earned_bytes - rep->apply.spent_bytes;
 }
 
-void raftblk_due_clear_credit(struct raftblk_replica *rep)
+void raftblk_due_batch_begins(struct raftblk_replica *rep)
 {
-	rep->apply.spent_bytes = earned_bytes(rep);
+	count_credit(rep);
+	rep->apply.spent_bytes = rep->apply.earned_bytes;
 	rep->apply.in_run = false;
+	rep->apply.began_at = rep->now;
 }
 
 /* Does @item begin a chunk of a thin pool? */
@@ -139,10 +168,26 @@ static bool chunk_waits(const struct raftblk_replica *rep, const struct raftblk_
 	       begins_chunk(rep, item);
 }
 
+/*
+ * A slice holds up this member's log.  If only one of three copies writes a slice at a time, the
+ * other two commit without it.  The index of the log is the clock that they all have.  With fewer
+ * copies, each slice holds up the commit, so they all write theirs at the same time.
+ */
+static bool is_turn_for_slice(const struct raftblk_replica *rep)
+{
+	u32 cycle = DIV_ROUND_UP(rep->params.slice_bytes, RAFTBLK_BLOCK_SECTORS * 512);
+	u32 turn = (u32)rep->log.last % cycle * TURNS / cycle;
+	u32 place;
+
+	return rep->apply.users->copies(rep, &place) < TURNS || place % TURNS == turn;
+}
+
 /* While new chunks delay the log, they come in slices.  Then only one record in many waits. */
 static s64 least_credit(const struct raftblk_replica *rep)
 {
-	return rep->timing.sliced_bytes && !rep->apply.in_run ? rep->params.slice_bytes : 1;
+	if (!rep->timing.sliced_bytes || rep->apply.in_run)
+		return 1;
+	return rep->params.slice_bytes * (is_turn_for_slice(rep) ? 1 : 2);
 }
 
 /*

@@ -152,7 +152,7 @@ struct raftblk_timed_record {
  * @flush_ns: 0, or each record waits for a flush, and takes at least this long
  * @sliced_bytes: how many more bytes apply writes in slices
  * @clears: the next small record is to take zeros along, for the chunks ahead of it
- * @is_busy: the last record has waited in the disk's queue
+ * @is_busy: the last record has waited in the disk's queue, and not for a flush
  */
 struct raftblk_timing {
 	struct raftblk_timed_record record[RAFTBLK_LOG_WRITES];

@@ -5,12 +5,12 @@
  */
 #include "sync.h"
 
-/* The answer has to wait until entry @m->index is applied, so apply entries at once for a while. */
+/* The answer has to wait until entry @m->index is applied, so apply keeps up for a while. */
 void raftblk_receive_list_req(struct raftblk_replica *rep, u32 slot, struct raftblk_msg *m)
 {
 	struct raftblk_owed_list *l = &rep->owed[slot].list;
 
-	raftblk_apply_hurry(rep);
+	raftblk_apply_keep_up(rep);
 	l->until = rep->now + raftblk_catchup_patience(rep) / 2;
 	l->ctx = m->ctx;
 	l->from = m->list_req.first;

@@ -37,6 +37,25 @@ bool raftblk_serve_is_idle(const struct raftblk_replica *rep)
 	return true;
 }
 
+/*
+ * A catch-up can last for hours, and must not slow down the log.  Only a repair, a verify and an
+ * urgent request make apply hurry.
+ */
+static bool is_background(const struct raftblk_serve *s)
+{
+	return !s->urgent && !s->repair;
+}
+
+bool raftblk_serve_is_awaited(const struct raftblk_replica *rep)
+{
+	const struct raftblk_serve *s;
+
+	for_each_serve(s, rep)
+		if (s->state != RAFTBLK_SERVE_FREE && !is_background(s))
+			return true;
+	return false;
+}
+
 /* ---- requests ---- */
 
 static void serve_refuse(struct raftblk_serve *s, int status)
@@ -139,12 +158,6 @@ void raftblk_receive_fetch(struct raftblk_replica *rep, u32 slot, struct raftblk
 	s->skip = m->fetch.skip;
 	s->repair = m->fetch.lost;
 	/*
-	 * Apply hurries while a request is here.  A slow member leaves gaps between its requests.
-	 * Entries that gathered in a gap would all be written at once, and hold up the log.
-	 */
-	if (!s->repair)
-		raftblk_apply_hurry(rep);
-	/*
 	 * Before the last restart, this member may have applied entries that it has not applied
 	 * again yet.  The data area includes them, but the tag would not.  For a repair, apply them
 	 * first.  Otherwise the requester could show their data to users before it has the entries.
@@ -227,6 +240,9 @@ void raftblk_serve_step(struct raftblk_replica *rep)
 		--*end;
 	for_each_serve(s, rep) {
 		serve_expire(rep, s);
+		/* This outlasts the gaps between the requests of a slow member. */
+		if (s->state != RAFTBLK_SERVE_FREE && is_background(s))
+			raftblk_apply_keep_up(rep);
 		busy += s->state == RAFTBLK_SERVE_HOLD || s->state == RAFTBLK_SERVE_READING;
 		late += s->state == RAFTBLK_SERVE_LATE;
 	}

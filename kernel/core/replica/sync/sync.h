@@ -152,6 +152,7 @@ void raftblk_serve_exit(struct raftblk_replica *rep);
 void raftblk_serve_step(struct raftblk_replica *rep);
 bool raftblk_serve_hash(struct raftblk_replica *rep, u32 peer, u64 ctx, u64 chunk, u64 index);
 bool raftblk_serve_is_idle(const struct raftblk_replica *rep);
+bool raftblk_serve_is_awaited(const struct raftblk_replica *rep);
 bool raftblk_serve_poll(struct raftblk_replica *rep, u32 ready, struct raftblk_msg *m);
 bool raftblk_serve_next(struct raftblk_replica *rep, struct raftblk_action *a);
 bool raftblk_serve_holds(const struct raftblk_replica *rep, const struct raftblk_entry *e);
