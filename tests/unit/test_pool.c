@@ -439,6 +439,23 @@ REPLICA_TEST(pool_own_claim, "an open waits for its own machine, and fails only 
 	check(!raftblk_may_open(&W1->rep, RAFTBLK_MACHINE_IDS + 2, false));
 }
 
+REPLICA_TEST(pool_heir_starts, "no other machine opens while the client of the owner starts")
+{
+	struct raftblk_msg_wish inherit = { .kind = RAFTBLK_WISH_INHERIT, .nonce = 7 };
+	const u32 other = RAFTBLK_MACHINE_IDS + 3;
+
+	start_copies(3);
+	pass(2000);
+	wishes_open(2, 7, W1->rep.raft.term, now);
+	inherit.version = raftblk_writers_find(&W1->rep.track.writers, 2)->version;
+	check(!raftblk_wish_grant(&W1->rep, RAFTBLK_MACHINE_IDS + 2, &inherit));
+	pass(200);
+	check(raftblk_may_open(&W1->rep, other, false) == -EAGAIN);
+	/* That client has never started. */
+	pass(20000);
+	check(!raftblk_may_open(&W1->rep, other, false));
+}
+
 REPLICA_TEST(pool_own_take_over, "a member takes the volume from a client that its machine had")
 {
 	static struct raftblk_open open;
