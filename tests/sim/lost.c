@@ -41,17 +41,17 @@ bool lost_is_any(u32 group, u64 sector, u32 nsect)
 	return false;
 }
 
-/* Is there a block that only @n has? */
+/* Is there a block that no member but @n has?  @n may lack it too. */
 bool lost_without(const struct node *n)
 {
 	const struct node *other;
 
 	for (u64 block = 0; block * RAFTBLK_BLOCK_SECTORS < n->rep.applied.volume_sectors; block++) {
-		bool alone = has_block(n, block);
+		bool lost = true;
 
 		for_each_member(other, n->group)
-			alone &= other == n || !has_block(other, block);
-		if (alone)
+			lost &= other == n || !has_block(other, block);
+		if (lost)
 			return true;
 	}
 	return false;

@@ -198,8 +198,8 @@ static void must_go_on(struct node *judge, const struct raftblk_verdict *v)
 }
 
 /*
- * A member that stores nothing may go down, also if it has the only copy of a block.  A read of
- * that block waits for repair_ns with or without the member, and here that is longer than BOUND.
+ * A member that stores nothing may go down, also if all others lack a block.  A read of that block
+ * waits for repair_ns with or without the member, and here that is longer than BOUND.
  */
 static bool withholds_block(const struct node *n, const struct raftblk_verdict *v)
 {
