@@ -742,6 +742,17 @@ void check_appended(struct node *n, u64 index, const struct raftblk_entry *e)
 
 /* ---- restart ---- */
 
+/* If the lost record has cut the log, recovery brings back older entries with the same indices. */
+static void note_rot_end(struct node *n)
+{
+	struct raftblk_point end = { .index = n->dur_last, .term = n->dur_term[n->dur_last] };
+
+	if (!n->rotten)
+		n->rot_end = (struct raftblk_point){};
+	else if (raftblk_reaches(end, n->rot_end))
+		n->rot_end = end;
+}
+
 void check_boot(struct node *n, const struct raftblk_recovered *found)
 {
 	struct raftblk_log *log = &n->rep.log;
@@ -774,6 +785,7 @@ void check_boot(struct node *n, const struct raftblk_recovered *found)
 	n->sh_last = log->last;
 	n->sh_first = log->first;
 	check_log(n, true);
+	note_rot_end(n);
 	/* where records were damaged, the entries that they had replaced may be back */
 	for (i = log->first; i <= log->last; i++)
 		if (!n->robbed || i > n->dur_last)

@@ -556,6 +556,8 @@ static bool has_all(const struct node *n)
 	for_each_node(m) {
 		struct raftblk_point want = had(m);
 
+		if (m->rotten && m->rot_end.term > want.term)
+			want = m->rot_end;
 		want.index = max(want.index, m->rep.raft.proof.index);
 		if (!m->left_out &&
 		    (has.term < want.term || (has.term == want.term && has.index < want.index)))

@@ -285,6 +285,7 @@ void node_wipe(struct node *n)
 	n->sh_last = 0;
 	n->dur_last = 0;
 	n->rot_last = 0;
+	n->rot_end = (struct raftblk_point){};
 	n->heard_standing = 0;
 	if (n->voted)
 		memset(n->voted, 0, n->voted_size * sizeof(*n->voted));

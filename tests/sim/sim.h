@@ -530,6 +530,7 @@ struct node {
 	u64 sh_last;
 	u64 dur_last;
 	u64 rot_last;		/* dur_last before the medium lost a record */
+	struct raftblk_point rot_end;	/* the same with its term, until a boot without a loss */
 	u64 commit;
 	u64 term;
 	enum raft_role role;
