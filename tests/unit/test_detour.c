@@ -43,3 +43,18 @@ REPLICA_TEST(detour_opener, "a follower speaks for a client that opens the volum
 	}
 	check(raftblk_caller(&W2->rep, ~0U) == CLIENT);
 }
+
+REPLICA_TEST(detour_new_leader, "a new leader does not hand over for calls from before it led")
+{
+	struct raftblk_msg asks = { .type = RAFTBLK_MSG_HEARTBEAT_RESP, .from = 3, .ack.caller = 1 };
+
+	start_upgraded(3, FEATURES);
+	lead(W2);
+	asks.term = W2->rep.raft.term;
+	check(raft_leads(&W2->rep.raft));
+	raftblk_caller_told(&W2->rep, &asks);
+	check(!W2->rep.raft.lead.transfer_to);
+	pass(500);
+	raftblk_caller_told(&W2->rep, &asks);
+	check(W2->rep.raft.lead.transfer_to == 3);
+}

@@ -119,13 +119,23 @@ u32 raftblk_caller(const struct raftblk_replica *rep, u32 ready)
 
 /* ---- the leader ---- */
 
+/*
+ * Until its no-op is committed, a leader serves nobody, so all writers call the followers.  On slow
+ * disks that takes long enough for a follower to ask.  Leadership would then go round forever.
+ */
+static bool calls_may_be_old(const struct raftblk_replica *rep)
+{
+	return !rep->told.leads ||
+	       rep->now < rep->told.lead_since + (GAP_BEATS + 1) * rep->raft.params.heartbeat_ns;
+}
+
 /* A witness cannot take over.  But a leader that is wanted and idle makes way after a while. */
 void raftblk_caller_told(struct raftblk_replica *rep, const struct raftblk_msg *m)
 {
 	struct raft *r = &rep->raft;
 	int slot = raftblk_config_find(&r->config, m->from);
 
-	if (!raft_leads(r) || m->term != r->term || slot < 0 ||
+	if (!raft_leads(r) || m->term != r->term || slot < 0 || calls_may_be_old(rep) ||
 	    !raftblk_is_user(rep, m->ack.caller))
 		return;
 	/* An open that would be refused must not take leadership from the owner. */
