@@ -50,7 +50,9 @@ static u32 reads_in_a_second(u32 depth, struct timed_disk followers)
 
 REPLICA_TEST(lend_queue, "reads do not queue at the own disk to save a round trip")
 {
-	check(reads_in_a_second(32, (struct timed_disk){ .serve = 1, .read = 16, .trip = 10 }) >= 1450);
+	const struct timed_disk followers = { .serve = 1, .read = 16, .trip = 10 };
+
+	check(reads_in_a_second(32, followers) >= 1450);
 }
 
 REPLICA_TEST(lend_no_queue, "with few reads at the own disk, the round trip counts")
