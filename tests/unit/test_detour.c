@@ -46,7 +46,9 @@ REPLICA_TEST(detour_opener, "a follower speaks for a client that opens the volum
 
 REPLICA_TEST(detour_new_leader, "a new leader does not hand over for calls from before it led")
 {
-	struct raftblk_msg asks = { .type = RAFTBLK_MSG_HEARTBEAT_RESP, .from = 3, .ack.caller = 1 };
+	struct raftblk_msg asks = {
+		.type = RAFTBLK_MSG_HEARTBEAT_RESP, .from = 3, .ack.caller = 1,
+	};
 
 	start_upgraded(3, FEATURES);
 	lead(W2);
