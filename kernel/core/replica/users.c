@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Who else uses the data area?  Apply knows nothing of them but struct raftblk_apply_users.  A part
- * that reads or writes the data area by itself adds its functions here.
+ * Apply learns about the rest of the replica only through struct raftblk_apply_users: which other
+ * parts use the data area, and how many copies work.  A part that reads or writes the data area by
+ * itself adds its functions here.
  */
 #include "internal.h"
 

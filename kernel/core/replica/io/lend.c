@@ -11,7 +11,7 @@
 #define SHARE_UNIT	4	/* a share grows or shrinks by this part of a read */
 #define SHARE_MAX	(32 * SHARE_UNIT)
 #define OWN_EVERY	32	/* lent reads in a row, after which one times the own disk */
-#define DEEP_READS	16	/* so many reads at once may wait for each other at a disk */
+#define DEEP_READS	16	/* a disk with this many reads in flight may have a queue */
 #define TRIAL_TIMES	256	/* the pause after a slow answer, in multiples of its time */
 #define TRIAL_PAUSE_MAX	8	/* in election times */
 
