@@ -20,8 +20,11 @@ SIMULATOR = (*CORE, 'userspace/backup/', 'userspace/disk/', 'userspace/lib/', 't
              'tests/sim/')
 LAB = 'tests/vm/'
 SCENARIOS = 'tests/vm/scenarios/'
+BENCH = 'tests/bench/'
+# These parts of a folder count only for a step that opens them.
+LEFT_OUT = {LAB: SCENARIOS, BENCH: 'tests/bench/published.json'}
 MACHINES = (*PRODUCT, LAB, 'tests/kernel/', 'tests/tool/', 'tests/release/', 'tests/csi/',
-            'tests/proxmox/', 'tests/bench/', 'debian/', 'Documentation/monitoring/',
+            'tests/proxmox/', BENCH, 'debian/', 'Documentation/monitoring/',
             'tests/chroot.sh')
 # So many steps use these that a change there points to none.
 COMMON = {*ALL_SOURCES, *MACHINES, *SIMULATOR, 'tests/'} - {'tests/sim/'}
@@ -58,8 +61,7 @@ def of_step(command):
 
 
 def covers(use, path):
-    """The lab is without the scenarios, because each of those counts only where it is opened."""
-    if use == LAB and path.startswith(SCENARIOS):
+    if use in LEFT_OUT and path.startswith(LEFT_OUT[use]):
         return False
     return path == use or (use[-1:] in ('', '/') and path.startswith(use))
 
