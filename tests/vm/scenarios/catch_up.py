@@ -87,6 +87,8 @@ def run(lab):
     lab.wait(lambda: behind.look()[0], 60, 'n3 to begin catching up')
     expect('state in sysfs', sysfs_state(n3), 'catching-up')
 
+    # After each start, the percentage is of what was left.  On a busy host, a tenth of the data
+    # passes during a look.  So interrupt early, and leave enough for the later interruptions.
     behind.reach(15)
     lab.say('leadership is handed to n2, and comes back')
     n1.raftblk('transfer', 'vol0', '2', timeout=60)
@@ -109,7 +111,7 @@ def run(lab):
     behind.moves()
     expect('write errors', writer.errors, 0)
 
-    behind.reach(50)
+    behind.reach(30)
     lab.say('the receiver loses power')
     behind.look()
     n3.kill(keep=3)
@@ -121,7 +123,6 @@ def run(lab):
     lab.say(f'it is back at {done} %')
     behind.moves()
 
-    behind.reach(60)
     lab.say('the leader, and with it the writer, loses power')
     n1.kill()
     writer.died()
