@@ -23,14 +23,22 @@ static int enter_user(struct pool *p, void *arg)
 	return pool_refused(p, attached->name, order_attach(p->catalog, attached->uuid, p->self));
 }
 
-/* A deleted volume of the same name may still have its device here. */
+/* A missing record is no proof. */
+static bool is_deleted(const struct pool *p, const u8 *uuid)
+{
+	const struct pool_volume *v = catalog_volume(p->catalog, uuid);
+
+	return v && v->state == VOLUME_DELETED;
+}
+
+/* An earlier volume of the same name may still have its device here. */
 static int check_name(struct pool *p, const struct pool_volume *v)
 {
 	struct nl_borrowed old;
 	u8 pool[16];
 
 	if (devices_find(v->name, &old, pool)) {
-		if (!memcmp(old.uuid, v->uuid, sizeof(old.uuid)))
+		if (!memcmp(old.uuid, v->uuid, sizeof(old.uuid)) || is_deleted(p, old.uuid))
 			return EXIT_OK;
 		if (!memcmp(pool, p->uuid, sizeof(pool)))
 			return fail(REFUSED(EXISTS), "an earlier volume '%s' is still attached here; first run "
@@ -43,6 +51,20 @@ static int check_name(struct pool *p, const struct pool_volume *v)
 	}
 	return fail(REFUSED(EXISTS), "this machine has another volume called '%s', and both cannot be "
 		    "/dev/raftblk/%s", v->name, v->name);
+}
+
+/*
+ * tend ends the device of a volume that was deleted or rolled back.  But a guest that starts at
+ * boot can come before tend, and gets only one try.  check_name() has said that the device may end.
+ */
+static int end_earlier(struct pool *p, const struct pool_volume *v)
+{
+	struct nl_borrowed old;
+	u8 pool[16];
+
+	if (!devices_find(v->name, &old, pool) || !memcmp(old.uuid, v->uuid, sizeof(old.uuid)))
+		return EXIT_OK;
+	return devices_end(p, old.uuid, volume_is_rollback(v) ? v : NULL);
 }
 
 /* The record comes first, so that 'delete' knows of each machine that could write. */
@@ -60,8 +82,8 @@ int pooled_attach(struct pool *p, const char *volume)
 	attached.block_size = v.block_size;
 	pool_lock(p, POOL_LOCK_FOREVER);
 	ret = pool_look_at_volumes(p) ?: check_name(p, &v) ?:
-	      store_change(p, enter_user, &attached) ?: devices_add(p, &attached) ?:
-	      devices_up(p, v.uuid);
+	      store_change(p, enter_user, &attached) ?: end_earlier(p, &v) ?:
+	      devices_add(p, &attached) ?: devices_up(p, v.uuid);
 	pool_unlock(p);
 	return ret;
 }
