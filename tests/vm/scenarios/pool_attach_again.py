@@ -54,6 +54,7 @@ def run(lab):
         snapshot(n1, 'create', f'{name}@one')
     for name in NAMES:
         write(n3, name, 'two')
+    old = {name: n3.status(name)['uuid'] for name in NAMES}
     _pool.down(n3)
     replace_volumes(lab, n1)
 
@@ -62,9 +63,14 @@ def run(lab):
     unknown_volume_stays(n3)
     # During a boot, the pool answers before all of its devices are up.
     n3.raftblk('down', f'{POOL}/early', '--force', timeout=120)
+    for name in 'db', MADE_AGAIN:
+        expect(f'the old device of {name} is up', n3.status(name)['uuid'], old[name])
     for name in NAMES:
+        said = n3.raftblk('attach', f'{POOL}/{name}', timeout=120).err
+        expect(f'attach says why a device ends ({said})', 'rolled back or made again' in said)
         expect(f'the content of {name}', read(n3, name), 'one')
         write(n3, name, 'new')
+    expect('what the next attach says', n3.raftblk('attach', f'{POOL}/db', timeout=120).err, '')
 
     _pool.start_tend(n3)
     _pool.await_ok(lab, n1)

@@ -38,10 +38,11 @@ static int check_name(struct pool *p, const struct pool_volume *v)
 	u8 pool[16];
 
 	if (devices_find(v->name, &old, pool)) {
-		if (!memcmp(old.uuid, v->uuid, sizeof(old.uuid)) || is_deleted(p, old.uuid))
+		if (!memcmp(old.uuid, v->uuid, sizeof(old.uuid)))
 			return EXIT_OK;
 		if (!memcmp(pool, p->uuid, sizeof(pool)))
-			return fail(REFUSED(EXISTS), "an earlier volume '%s' is still attached here; first run "
+			return is_deleted(p, old.uuid) ? EXIT_OK :
+			       fail(REFUSED(EXISTS), "an earlier volume '%s' is still attached here; first run "
 				    "'raftblk detach %s/%s'", v->name, p->name, v->name);
 	} else if (!ticket_exists(v->name)) {
 		struct nl_volume *other __put = volume_or_empty(p->nl, VOLUME_GROUP(v->name));
@@ -64,7 +65,9 @@ static int end_earlier(struct pool *p, const struct pool_volume *v)
 
 	if (!devices_find(v->name, &old, pool) || !memcmp(old.uuid, v->uuid, sizeof(old.uuid)))
 		return EXIT_OK;
-	return devices_end(p, old.uuid, volume_is_rollback(v) ? v : NULL);
+	fprintf(stderr, "%s/%s was rolled back or made again, so its old device here ends.\n", p->name,
+		v->name);
+	return pool_look_at_volumes(p) ?: devices_end(p, old.uuid, volume_is_rollback(v) ? v : NULL);
 }
 
 /* The record comes first, so that 'delete' knows of each machine that could write. */
