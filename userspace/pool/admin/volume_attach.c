@@ -67,7 +67,8 @@ static int end_earlier(struct pool *p, const struct pool_volume *v)
 		return EXIT_OK;
 	fprintf(stderr, "%s/%s was rolled back or made again, so its old device here ends.\n", p->name,
 		v->name);
-	return pool_look_at_volumes(p) ?: devices_end(p, old.uuid, volume_is_rollback(v) ? v : NULL);
+	return pool_look_at_volumes(p) ?:
+	       devices_end(p, old.uuid, volume_is_rollback(v) ? v : NULL);
 }
 
 /* The record comes first, so that 'delete' knows of each machine that could write. */
