@@ -118,7 +118,7 @@ class Run:
         if not (self.batch and row.hardware.overloads(self.workload)):
             return None
         lab, on = self.system.lab, row.hardware
-        with clock.slowed(lab, on.slow(lagging.BURST.name, self.system.name) // 4,
+        with clock.slowed(lab, on.slow(lagging.BURST.name, self.system.name) // 2,
                           row.distance_ms), on.delays(lab, self.place, stays_slow=True):
             return lagging.overflow(self.system, lab.node(on.slow_machine), self.gauge, self.size,
                                     self.offset)
