@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 """The last result of each step of `make test-all`, with the sources that it has used.
 
-The file is build/test-results.json, or $TEST_RESULTS.  Several checkouts may share one.
+The file is build/test-results.json, or $TEST_RESULTS.  Several checkouts may share one.  The run
+for a release takes days, so it uses tests/report.json, which is committed.
 """
 
 import fcntl
@@ -16,6 +17,13 @@ FAILED, TOUCHED, NEVER_RAN, OLD, HOLDS = STATES = (
     'failed', 'touched', 'never ran', 'old', 'holds')
 
 GUESS = 300     # seconds for a step that nobody has measured
+
+
+def one_per_line(steps):
+    """JSON in which a new result changes one line"""
+    lines = (f'{json.dumps(name)}: {json.dumps(steps[name], sort_keys=True)}'
+             for name in sorted(steps))
+    return '{\n' + ',\n'.join(lines) + '\n}\n'
 
 
 class Results:
@@ -91,5 +99,5 @@ class Results:
             fcntl.flock(lock, fcntl.LOCK_EX)
             self.steps = self._read() | {run.name: entry}
             with open(f'{self.path}.new', 'w', encoding='utf-8') as out:
-                json.dump(self.steps, out, indent=1, sort_keys=True)
+                out.write(one_per_line(self.steps))
             os.replace(f'{self.path}.new', self.path)

@@ -21,6 +21,9 @@ SIMULATOR = (*CORE, 'userspace/backup/', 'userspace/disk/', 'userspace/lib/', 't
 LAB = 'tests/vm/'
 SCENARIOS = 'tests/vm/scenarios/'
 BENCH = 'tests/bench/'
+# Runs write these files: the costs of the steps, and the results for the release.
+REPORT = 'tests/report.json'
+NO_SOURCES = {costs.FILE, REPORT}
 # These parts of a folder count only for a step that opens them.
 LEFT_OUT = {LAB: SCENARIOS, BENCH: 'tests/bench/published.json'}
 MACHINES = (*PRODUCT, LAB, 'tests/kernel/', 'tests/tool/', 'tests/release/', 'tests/csi/',
@@ -67,14 +70,14 @@ def covers(use, path):
 
 
 class Sources:
-    """The files of a checkout as they are now, committed or not.  The costs are no source."""
+    """The files of a checkout as they are now, committed or not."""
 
     def __init__(self, top):
         listed = subprocess.run(
             ['git', '-C', top, 'ls-files', '-z', '--cached', '--others', '--exclude-standard'],
             capture_output=True, check=False).stdout
         self.sums, self._digests = {}, {}
-        for path in sorted(set(os.fsdecode(listed).split('\0')) - {costs.FILE}):
+        for path in sorted(set(os.fsdecode(listed).split('\0')) - NO_SOURCES):
             if os.path.isfile(f'{top}/{path}'):
                 with open(f'{top}/{path}', 'rb') as source:
                     self.sums[path] = hashlib.sha256(source.read()).hexdigest()
