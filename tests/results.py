@@ -8,6 +8,7 @@ for a release takes days, so it uses tests/report.json, which is committed.
 import fcntl
 import json
 import os
+import re
 import time
 
 import uses
@@ -39,6 +40,10 @@ class Results:
         except FileNotFoundError:
             return {}
 
+    def _command(self, step):
+        """The command without this checkout's path and this machine's number of cores"""
+        return re.sub(r'( -j| JOBS=)\d+', r'\1N', step.command.replace(f'{self.top}/', ''))
+
     def _changed(self, last):
         """Results of older runs list no uses."""
         return [use for use, digest in last.get('uses', {'': None}).items()
@@ -52,7 +57,7 @@ class Results:
         if last['failed'] or last['skipped'] or not last['passed']:
             return FAILED
         changed = self._changed(last)
-        if not changed and last['command'] == step.command:
+        if not changed and last['command'] == self._command(step):
             return HOLDS
         own = set(changed) - {*uses.COMMON, *uses.BEARS_ON}
         near = any(word in step.name for use in changed
@@ -90,7 +95,8 @@ class Results:
                 for use in (*fixed, *near, *own)}
 
     def keep(self, run):
-        entry = {'command': run.step.command, 'uses': self._digests(run.step, run.opened()),
+        entry = {'command': self._command(run.step),
+                 'uses': self._digests(run.step, run.opened()),
                  'passed': run.passed, 'failed': len(run.failures),
                  'skipped': max(run.skipped - run.step.skips, 0),
                  'seconds': self._seconds(run.step) if run.failures else round(run.seconds),
